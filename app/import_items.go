@@ -78,9 +78,13 @@ func (p *republisher) flush(ctx context.Context) error {
 		return nil
 	}
 	done, err := p.in.PublishAll(ctx, p.pending[0].queue, p.pending)
+	if err != nil {
+		return err
+	}
+
 	for _, item := range done {
 		p.result.addItem(item.ID)
 	}
 	p.pending, p.pendingBytes = nil, 0
-	return err
+	return nil
 }

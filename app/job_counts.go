@@ -143,10 +143,14 @@ func (c *jobCounter) addLeased() error {
 		ids[i] = lease.Item
 	}
 	expiries, err := c.reader.Expiries(ids)
+	if err != nil {
+		return err
+	}
+
 	for _, lease := range leases {
 		c.add(c.factsOf(inbox.Item{ID: lease.Item, ExpiresAt: expiries[lease.Item]}, &lease), false)
 	}
-	return err
+	return nil
 }
 
 // addUnread counts the items after the subscription's position, except those with a lease.
@@ -184,8 +188,11 @@ func (c *jobCounter) addUnread(ctx context.Context) error {
 		}
 	}
 	leases, err := c.leasesOn(claimed)
+	if err != nil {
+		return err
+	}
 	c.counts.Done += int64(len(claimed) - len(leases))
-	return err
+	return nil
 }
 
 // addDue counts the scheduled messages that the next pull will turn into jobs.
@@ -280,6 +287,10 @@ func (c *jobCounter) subtractExpiredInLines(dead []int64) error {
 	}
 
 	jobs, err := c.reader.Lines().JobsOf(c.sub.Name, waiting)
+	if err != nil {
+		return err
+	}
+
 	for _, job := range jobs {
 		if _, isHeldUp := slices.BinarySearch(dead, job.Holder); isHeldUp {
 			c.counts.HeldUp--
@@ -287,7 +298,7 @@ func (c *jobCounter) subtractExpiredInLines(dead []int64) error {
 			c.counts.Waiting--
 		}
 	}
-	return err
+	return nil
 }
 
 // heldUpAmongUnread returns which of the first count items after the position have a key that a dead letter holds.

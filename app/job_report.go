@@ -76,6 +76,9 @@ func (c *jobCounter) finishAfter(ledger progress.Ledger) (f progress.Finish, err
 		}
 	}
 	leases, err := c.leasesOn(ids)
+	if err != nil {
+		return f, err
+	}
 	f.Leases = append(leases, f.Leases...)
-	return f, err
+	return f, nil
 }

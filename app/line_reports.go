@@ -22,11 +22,15 @@ func keyHolders(r txn.Reader, sub inbox.Subscription, items []inbox.Item) (map[i
 		ids[i] = item.ID
 	}
 	jobs, err := r.Lines().JobsOf(sub.Name, ids)
+	if err != nil {
+		return nil, err
+	}
+
 	holders := make(map[int64]int64, len(jobs))
 	for _, job := range jobs {
 		holders[job.Item] = job.Holder
 	}
-	return holders, err
+	return holders, nil
 }
 
 const rebuildLines = "stop its workers, and repeat its subscribe command with --order-by-key=false and then with --order-by-key"

@@ -19,10 +19,14 @@ const maxListedParked = 100
 // loadParked finds the parked items by their leases, so that the listing need not read the whole queue.
 func (l *listing) loadParked() error {
 	leases, err := parking.Leases(l.reader, l.sub, l.now, math.MaxInt32)
+	if err != nil {
+		return err
+	}
+
 	for _, lease := range leases {
 		l.parked = append(l.parked, lease.Item)
 	}
-	return err
+	return nil
 }
 
 // scan is the reader's Scan. With Parked, it passes over all other items.

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -17,7 +16,7 @@ import (
 // or hook gets an item from it, in any process. Running jobs finish, and new items count as unread. The pause
 // lasts through restarts, but releases before 0.8.0 ignore it.
 //
-// If consumers use the name for several queues, the subscriptions of all those queues are included. It is no error
+// If consumers use the name for several queues, the subscriptions of all those queues are included. It is not an error
 // to pause or resume twice. A missing subscription gives code NotFound, and one without jobs gives code Invalid.
 func (in *Inbox) SetPaused(ctx context.Context, subscription string, paused bool) error {
 	if err := inbox.CheckSubscription(subscription); err != nil {
@@ -46,17 +45,24 @@ func (in *Inbox) SetPaused(ctx context.Context, subscription string, paused bool
 // pausableSubscriptions returns the subscriptions of the consumers with a name, or the reason why there is none.
 func pausableSubscriptions(r txn.Reader, name string) (names []string, _ error) {
 	subs, err := r.Subscriptions()
+	if err != nil {
+		return nil, err
+	}
+
 	for _, sub := range subs {
 		if worker.CanPause(sub.Rules) && worker.MadeFor(name, sub.Name, sub.Rules.Queue) {
 			names = append(names, sub.Name)
 		}
 	}
-	if err != nil || len(names) > 0 {
-		return names, err
+	if len(names) > 0 {
+		return names, nil
 	}
 
 	sub, err := requireSubscription(r, name)
-	if err := cmp.Or(err, checkUsable(sub)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := checkUsable(sub); err != nil {
 		return nil, err
 	}
 	reason, remedy := "does not lease its items", "use one with "+r.Caller().Rules(ruleflags.Leasing()...)

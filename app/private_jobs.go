@@ -42,13 +42,20 @@ func claimOn(r txn.Reader, job jobs.Job) (claim jobs.Claim, _ error) {
 	}
 	claim.Rules = bound.Subscription.Rules
 	lease, isLeased, err := r.Lease(job.Subscription, job.Item)
-	if err != nil || isLeased {
-		claim.Lease = &lease
+	if err != nil {
 		return claim, err
 	}
+	if isLeased {
+		claim.Lease = &lease
+		return claim, nil
+	}
 	ack, isAcked, err := r.Ack(job.Subscription, job.Item)
+	if err != nil {
+		return claim, err
+	}
+
 	if isAcked {
 		claim.Ack = &ack
 	}
-	return claim, err
+	return claim, nil
 }

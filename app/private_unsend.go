@@ -11,9 +11,13 @@ import (
 func (p privateAPI) ForgetDedupe(ctx context.Context, message inbox.Item) error {
 	return p.in.store.Update(ctx, func(tx txn.Writer) error {
 		record, found, err := tx.DedupeOfItem(message.Queue, message.ID)
-		isPrompt := message.Key != nil && *message.Key == record.ID // see SendPrompt
-		if err != nil || !found || isPrompt {
+		if err != nil {
 			return err
+		}
+
+		isPrompt := message.Key != nil && *message.Key == record.ID // see SendPrompt
+		if !found || isPrompt {
+			return nil
 		}
 		return freeDedupes(tx, []inbox.Dedupe{record}, p.in.now())
 	})

@@ -33,9 +33,13 @@ func (p *pullRun) isObstructed(b inbox.Batch) bool {
 func (p *pullRun) planUnobstructed(ctx context.Context) (inbox.Plan, error) {
 	for isFirst := true; ; isFirst = false {
 		plan, err := p.planSnapshot(ctx)
-		obstructed := slices.IndexFunc(plan.Batches, p.isObstructed)
-		if err != nil || obstructed < 0 || plan.Delivered() > 0 {
+		if err != nil {
 			return plan, err
+		}
+
+		obstructed := slices.IndexFunc(plan.Batches, p.isObstructed)
+		if obstructed < 0 || plan.Delivered() > 0 {
+			return plan, nil
 		}
 		if !isFirst && p.timer.IsOver() {
 			p.more = true

@@ -158,8 +158,11 @@ func (s *snapshotStats) countFilteredLag(ctx context.Context, filters *filterCac
 	needsFilter := s.backlogs[queuePositionOf(reader)].Count > 0 || s.due[sub.Rules.Queue].Count > 0 || at.hasLastError
 	if !needsFilter || timedOut(ctx) {
 		total, err := s.countLag(ctx, w, reader)
+		if err != nil {
+			return total, err
+		}
 		total.isBound = total.unread > 0
-		return total, err
+		return total, nil
 	}
 
 	ctx, stop := cputime.WithTimeout(ctx, overviewCPUTime/2, overviewWallTime/2)
@@ -211,9 +214,13 @@ func (s *snapshotStats) countAfterPosition(ctx context.Context, w walk, reader i
 		return lag{}, nil
 	}
 	skipped, err := s.claimedOrExpired(w, reader)
-	total := lag{unread: backlog.Count - int64(len(skipped))}
-	if err != nil || total.unread == 0 {
+	if err != nil {
 		return lag{}, err
+	}
+
+	total := lag{unread: backlog.Count - int64(len(skipped))}
+	if total.unread == 0 {
+		return lag{}, nil
 	}
 
 	if _, skipsFirst := slices.BinarySearch(skipped, backlog.First); !skipsFirst && !w.hasFilter() {
@@ -247,14 +254,18 @@ func (s *snapshotStats) claimedOrExpired(w walk, reader inbox.BoundSubscription)
 	}
 
 	expired, err := s.expiredItems(w)
+	if err != nil {
+		return nil, err
+	}
+
 	first, _ := slices.BinarySearch(expired, reader.Position()+1)
 	if len(ids) == 0 { // many readers can share the list
-		return expired[first:], err
+		return expired[first:], nil
 	}
 
 	ids = append(ids, expired[first:]...)
 	slices.Sort(ids)
-	return slices.Compact(ids), err
+	return slices.Compact(ids), nil
 }
 
 // expiredItems is [walk.expiredItems], with one query for each queue.
@@ -262,9 +273,12 @@ func (s *snapshotStats) expiredItems(w walk) (ids []int64, err error) {
 	ids, isKnown := s.expired[w.sub.Rules.Queue]
 	if !isKnown {
 		ids, err = w.expiredItems()
+		if err != nil {
+			return nil, err
+		}
 		s.expired[w.sub.Rules.Queue] = ids
 	}
-	return ids, err
+	return ids, nil
 }
 
 // dueKey identifies the readers for whom the same due messages are unread.

@@ -62,10 +62,14 @@ func countUnreadLeases(w walk) (count, first int64, err error) {
 
 	ended.Limit = 1
 	leases, err := w.reader.Leases(w.sub.Name, ended)
+	if err != nil {
+		return 0, 0, err
+	}
+
 	if len(leases) > 0 && (count == 0 || leases[0].Item < first) {
 		first = leases[0].Item
 	}
-	return count + retries, first, err
+	return count + retries, first, nil
 }
 
 // firstUnreadLease returns the lowest unread job that has a lease. It reads all open leases. expired must be ascending.

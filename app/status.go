@@ -43,6 +43,10 @@ func (s *snapshotStats) bindingStatuses(sub inbox.Subscription) (lines []Binding
 		return nil, err
 	}
 	parked, err := s.parkedCount(sub)
+	if err != nil {
+		return nil, err
+	}
+
 	for i, b := range s.bindings[sub.Name] {
 		line := BindingStatus{
 			Subscription: sub.Name, Subscriber: b.Subscriber, Queue: sub.Rules.Queue, NextAt: b.NextAt, Unread: lags[i].unread,
@@ -52,7 +56,7 @@ func (s *snapshotStats) bindingStatuses(sub inbox.Subscription) (lines []Binding
 		line.Counts.Parked = parked
 		lines = append(lines, line)
 	}
-	return lines, err
+	return lines, nil
 }
 
 // lastError returns the last error of the filter. Under share one it is stored with the
