@@ -69,6 +69,10 @@ func (b *Builds) findSummary(ctx context.Context, u session.Upstream) (BranchSum
 // readSummary returns the summary that is stored under exactly this server.
 func (b *Builds) readSummary(ctx context.Context, u session.Upstream) (summary BranchSummary, err error) {
 	state, err := b.Inbox.State(ctx, BranchPrefix+BranchKey(u))
+	if err != nil {
+		return summary, err
+	}
+
 	_ = json.Unmarshal(state.Data, &summary) // the poller replaces what it cannot read
 	summary.Polled = state.Version != 0
 
@@ -77,7 +81,7 @@ func (b *Builds) readSummary(ctx context.Context, u session.Upstream) (summary B
 	if summary.Pull != 0 {
 		summary.PullURL = serverOf(b.Servers(), u, summary.Verdict.Forge).PullPage(u.Repo, summary.Pull, summary.PullURL)
 	}
-	return summary, err
+	return summary, nil
 }
 
 // WatchedBranch is a branch with its responsible session and the result of its last poll.

@@ -32,6 +32,7 @@ func (o Outcome) Wait(listed forges.Servers, now time.Time) waiting.Wait {
 
 // Explain returns a paragraph for each outcome, with which a person can tell why an agent was woken or not (WATCH-2.5).
 func (b *Builds) Explain(ctx context.Context, outcomes []Outcome) (paragraphs []string, err error) {
+	// The outcomes are explained even if the report fails, because it only adds who gets their mail.
 	statuses, _, err := b.Report(ctx)
 	for _, o := range outcomes {
 		wait := o.Wait(b.Servers(), b.Now())

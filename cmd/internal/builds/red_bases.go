@@ -43,6 +43,10 @@ func (b *Builds) readLandings(ctx context.Context, branches []WatchedBranch) (al
 	}
 
 	states, err := b.Inbox.States(ctx, OwnPushesPrefix)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, state := range states {
 		var pushes OwnPushes
 		if json.Unmarshal(state.Data, &pushes) == nil && pushes.User == ownUser() {
@@ -50,7 +54,7 @@ func (b *Builds) readLandings(ctx context.Context, branches []WatchedBranch) (al
 		}
 	}
 	slices.SortStableFunc(all, func(a, b landing) int { return cmp.Compare(a.At, b.At) })
-	return all, err
+	return all, nil
 }
 
 // landingsOf returns the pushes that concern the user now. Those whose failure has woken an agent are that agent's.

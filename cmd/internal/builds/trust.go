@@ -15,6 +15,7 @@ const UnquotedAppPrefix = "watch/unquoted/"
 // trustFindings reports the apps that the user meant to trust. A sandboxed command could forge such a
 // state, so an app is reported only while the user's own list has its name (WATCH-8.7, WATCH-11).
 func (b *Builds) trustFindings(ctx context.Context) (findings []Finding, err error) {
+	// The findings that precede a damaged state are shown along with the error.
 	states, err := b.Inbox.States(ctx, UnquotedAppPrefix)
 	for _, state := range states {
 		login := strings.TrimPrefix(state.Name, UnquotedAppPrefix)

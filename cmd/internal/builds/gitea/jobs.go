@@ -52,6 +52,10 @@ func (poll *branchPoll) fetchJobIDs(ctx context.Context, repo string, run linked
 	path := poll.FirstPage(repoPath(repo, "/actions/runs/%d/jobs", run.ID))
 	for page := 1; page <= maxPages; page++ {
 		found, err := rest.Get(ctx, poll.Uncached(), fmt.Sprint(path, "&page=", page), func(l jobList) (jobList, bool) { return l, l.jobs != nil || page > 1 })
+		if err != nil {
+			return err
+		}
+
 		for position, job := range found.jobs {
 			if found.isWhole {
 				job.URL = fmt.Sprint(run.URL, "/jobs/", position)
@@ -59,7 +63,7 @@ func (poll *branchPoll) fetchJobIDs(ctx context.Context, repo string, run linked
 			ids[inActions(job.URL)] = job.ID
 		}
 		if found.isWhole || len(found.jobs) == 0 {
-			return err
+			return nil
 		}
 	}
 	return nil

@@ -109,11 +109,15 @@ func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pul
 	path, isScheduled := poll.FirstPage(repoPath(repo, "/issues/%d/timeline", p.Number)), false
 	for page := 1; page <= maxPages; page++ {
 		events, err := rest.Get(ctx, pages, fmt.Sprint(path, "&page=", page), func(events []event) ([]event, bool) { return events, true })
+		if err != nil {
+			return isScheduled, err
+		}
+
 		if len(events) == 0 {
 			lineComments -= minPageSize
 		}
-		if err != nil || lineComments < 0 {
-			return isScheduled, err
+		if lineComments < 0 {
+			return isScheduled, nil
 		}
 		for _, e := range events {
 			switch e.Type {

@@ -83,11 +83,12 @@ func (c *Client) newPoll(ctx context.Context, repo, branch, head string) (poll *
 // Look implements builds.Forge.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	poll, err := c.newPoll(ctx, repo, branch, old.Head)
-	poll.memory, poll.state = c.BranchCache(memory), old
-	if err == nil {
-		err = poll.findHead(ctx)
-	}
 	if err != nil {
+		return poll.look, nil, err
+	}
+
+	poll.memory, poll.state = c.BranchCache(memory), old
+	if err := poll.findHead(ctx); err != nil {
 		return poll.look, nil, err
 	}
 	poll.findPulls(ctx)

@@ -93,7 +93,7 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 	}
 	if len(candidates) > 0 && !poll.IsRecent(known.FetchedAt, rareCheckInterval) {
 		open, err := listAll(ctx, poll.Client, repoPath(repo, "/pulls?state=open"), plainList[pull])
-		candidates = slices.Concat(candidates, open)
+		candidates = slices.Concat(candidates, open) // the pages that were read before an error still count
 		if !poll.look.Details.Miss(verdict.OfPulls, err) {
 			known.FetchedAt = poll.look.Time
 		}

@@ -95,7 +95,7 @@ func (poll *branchPoll) findChecks(ctx context.Context) {
 		pages := poll.checkCache(ctx, repo)
 		// Fetch the runs before the check runs, so that a finished run's check runs are final.
 		runs, runsErr := poll.fetchRuns(ctx, pages, repo)
-		checks, err := poll.fetchCheckRuns(ctx, pages, repo)
+		checks, err := poll.fetchCheckRuns(ctx, pages, repo) // a failure becomes a gap, and the poll goes on
 		if hasActionsOff := rest.HasStatus(runsErr, http.StatusNotFound) && !slices.ContainsFunc(checks, poll.isJob); !hasActionsOff {
 			poll.look.Details.Miss(verdict.OfChecks, runsErr)
 		}

@@ -173,8 +173,8 @@ func (poll *branchPoll) withDetails(ctx context.Context, repo string, p pull) fo
 		return found
 	}
 	isQueued, err := poll.findQueueEvents(ctx, repo, &found)
-	p.Open.Queued = isQueued
 	poll.look.Details.Miss(verdict.OfReviews, err)
+	p.Open.Queued = isQueued
 	found.Details.Open = &p.Open
 	poll.look.Details.Miss(verdict.OfReviews, poll.findMergeFacts(ctx, repo, found.Base, found.Details.Open))
 	return found

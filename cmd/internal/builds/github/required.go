@@ -92,13 +92,19 @@ func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []st
 
 	hasProtection := poll.readRequirement(t.protectionKey(), func() error {
 		facts, err := poll.fetchTarget(ctx, t)
+		if err != nil {
+			return err
+		}
 		required = facts.Required
-		return err
+		return nil
 	})
 	hasRules := poll.readRequirement("rules of "+t.repo+" "+t.branch, func() error {
 		names, err := poll.fetchRulesetChecks(ctx, t)
+		if err != nil {
+			return err
+		}
 		required = append(required, names...)
-		return err
+		return nil
 	})
 
 	if hasProtection && hasRules {

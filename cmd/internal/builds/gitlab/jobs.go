@@ -116,7 +116,7 @@ func (j job) isActive() bool { return outcomeOf(j.Status) == verdict.Running && 
 // fetchResults returns the results of a pipeline's jobs, and of those in the pipelines below it. names has the names of
 // the pipeline's own jobs. With an error, it returns what could be read.
 func (poll *branchPoll) fetchResults(ctx context.Context, p pipeline, isOptional bool, depth int) (results []result, names []string, err error) {
-	jobs, triggers, err := poll.fetchJobs(ctx, p)
+	jobs, triggers, err := poll.fetchJobs(ctx, p) // if one list fails, the other still counts
 	for _, j := range jobs {
 		r := resultOf(j, isOptional)
 		r.project = p.Project
@@ -193,6 +193,12 @@ func (poll *branchPoll) fetchStatuses(ctx context.Context, p pipeline, jobNames 
 		maxAge = briefly
 	}
 	statuses, err := poll.listJobs(ctx, p, path, maxAge, isForeign)
+	if err != nil {
+		if isGone(err) && p.SHA != poll.look.Head { // the temporary commit of a merged result was deleted
+			return nil, nil
+		}
+		return nil, err
+	}
 
 	for _, status := range newestOfEach(slices.DeleteFunc(statuses, func(j job) bool { return !isForeign(j) })) {
 		r := resultOf(status, false)
@@ -203,9 +209,5 @@ func (poll *branchPoll) fetchStatuses(ctx context.Context, p pipeline, jobNames 
 		}
 		results = append(results, r)
 	}
-
-	if isGone(err) && p.SHA != poll.look.Head { // the temporary commit of a merged result was deleted
-		return nil, nil
-	}
-	return results, err
+	return results, nil
 }

@@ -140,6 +140,10 @@ func (n note) toForge(request mergeRequest) forge.Remark {
 // that shows which are replies.
 func fetchNotes(ctx context.Context, pages rest.Cache, request mergeRequest) ([]note, error) {
 	threads, err := rest.List(ctx, pages, request.path("/discussions"), rest.PlainList, notesOf)
+	if err != nil {
+		return nil, err
+	}
+
 	notes := slices.Concat(threads...)
 	slices.SortFunc(notes, func(a, b note) int { return cmp.Compare(a.ID, b.ID) })
 	for i, n := range notes {
@@ -147,7 +151,7 @@ func fetchNotes(ctx context.Context, pages rest.Cache, request mergeRequest) ([]
 			notes[i].Verdict = ""
 		}
 	}
-	return slices.CompactFunc(notes, func(a, b note) bool { return a.ID == b.ID }), err // pages can shift between two requests
+	return slices.CompactFunc(notes, func(a, b note) bool { return a.ID == b.ID }), nil // pages can shift between two requests
 }
 
 // findRemarks fills in the reviews and comments of a merge request, and returns all its notes.

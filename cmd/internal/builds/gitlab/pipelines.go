@@ -158,6 +158,7 @@ func (poll *branchPoll) classify(ctx context.Context, p pipeline, all []pipeline
 		return group, origin, nil
 	}
 
+	// If the details cannot be fetched, the pipeline is still classified by its source.
 	details, err := poll.fetchOrigin(ctx, p)
 	origin.Actor = details.User.Username
 	switch {

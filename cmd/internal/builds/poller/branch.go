@@ -151,6 +151,9 @@ func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *
 	}
 
 	reported, err := p.loadReported(ctx, u)
+	if err != nil {
+		return err
+	}
 	details.Reported = reported.value
-	return err
+	return nil
 }

@@ -27,13 +27,17 @@ type record[T any] struct {
 // load reads the state with a name. Its value is zero if the state is missing or cannot be decoded.
 func load[T any](ctx context.Context, p *poller, name string) (record[T], error) {
 	stored, err := p.states.State(ctx, name)
+	if err != nil {
+		return record[T]{}, err
+	}
+
 	stored.Name = name
 	r := record[T]{stored: stored, p: p}
 	if stored.Version != 0 && json.Unmarshal(stored.Data, &r.value) != nil {
 		p.Note("the state %q cannot be read, so watching starts afresh", name)
 		r.value = *new(T)
 	}
-	return r, err
+	return r, nil
 }
 
 // report is what a poll has to tell about a branch.

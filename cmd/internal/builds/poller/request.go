@@ -97,11 +97,15 @@ func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != mailQueue}
 		return next
 	})
+	if err != nil {
+		return err
+	}
+
 	for _, id := range done.IDs {
 		p.Published(id, answer.Text)
 		p.recordAnswer(began, id, *r)
 	}
-	return err
+	return nil
 }
 
 // hasNewerStoredResult reports whether another poller has stored a newer result for the request's branch
@@ -112,14 +116,18 @@ func (p *poller) hasNewerStoredResult(ctx context.Context, r request, facts ci.F
 	}
 	name, _, _ := p.branchKeyOf(ctx, r)
 	stored, err := load[branchState](ctx, p, builds.BranchPrefix+name)
+	if err != nil {
+		return false, err
+	}
+
 	latest := stored.value
 	if latest.History.IsFromEarlierRelease() {
-		return latest.History.Head != facts.Look.Head, err
+		return latest.History.Head != facts.Look.Head, nil
 	}
 	// They are compared as JSON, because storing turns empty lists and maps into nil.
 	hasSameVerdict := domain.JSON(latest.Verdict) == domain.JSON(facts.Verdict)
 	hasSameHistory := domain.JSON(latest.History) == domain.JSON(facts.History)
-	return !hasSameVerdict || !hasSameHistory, err
+	return !hasSameVerdict || !hasSameHistory, nil
 }
 
 // renewRequest handles a request whose last answer is outdated: it withdraws that answer, and
@@ -251,16 +259,24 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 		return mail, nil
 	}
 	requests, err := p.loadRequests(ctx)
+	if err != nil {
+		return mail, err
+	}
+
 	isAwaited := slices.ContainsFunc(requests, func(r request) bool {
 		name, _, _ := p.branchKeyOf(ctx, r)
 		facts := p.factsFor(ctx, r)
 		return name == builds.BranchKey(u) && facts.ReceivesBranchMail && r.Awaits(mail[i].SHA, facts)
 	})
 	if !isAwaited {
-		return mail, err
+		return mail, nil
 	}
 
 	bindings, err := p.inbox.Status(ctx)
+	if err != nil {
+		return mail, err
+	}
+
 	hasOtherReader := slices.ContainsFunc(bindings, func(b app.BindingStatus) bool {
 		// A binding's status lacks the rules, so assume those of a branch subscription. IsRoute
 		// then decides by the name alone.
@@ -271,8 +287,8 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 		}}
 		return b.Queue == mailQueue && !route.IsRoute()
 	})
-	if err != nil || hasOtherReader {
-		return mail, err
+	if hasOtherReader {
+		return mail, nil
 	}
 	return slices.Delete(mail, i, i+1), nil
 }
