@@ -26,9 +26,13 @@ func (env *Env) ConfigurationFile() (string, error) {
 
 func (env *Env) readConfiguration() (config.Config, string, error) {
 	settings, err := config.Load(env.global.config, env.home)
-	usesConfigured := env.global.database == "" && settings.Database != ""
-	if err != nil || usesConfigured {
+	if err != nil {
 		return settings, settings.Database, err
+	}
+
+	usesConfigured := env.global.database == "" && settings.Database != ""
+	if usesConfigured {
+		return settings, settings.Database, nil
 	}
 	if address.Is(env.global.database) {
 		return settings, env.global.database, nil

@@ -94,8 +94,11 @@ func (env *Env) WaiterArgs(h host.Host, plugin bool) []string {
 // It starts none from an agent's shell, which may be a sandbox (WATCH-14.6).
 func (env *Env) StartLook(ctx context.Context) bool {
 	self, err := os.Executable()
+	if err != nil {
+		return false
+	}
 	command := append([]string{self, "watch", "--sessions", "--once"}, env.GlobalFlags()...)
-	return err == nil && !env.IsInAgent() && env.Sessions().StartLook(ctx, command)
+	return !env.IsInAgent() && env.Sessions().StartLook(ctx, command)
 }
 
 // ConnectedHost returns the first host whose hooks or plugin deliver this database's mail in the

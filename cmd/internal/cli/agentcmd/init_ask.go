@@ -57,13 +57,15 @@ func offerOf(f setup.Feature) offer {
 // question about all features. Otherwise it asks about each feature separately (SES-1).
 func (c *initCall) ask(ctx context.Context) error {
 	q, err := setup.OpenQuestions(ctx, c.deps, c.request)
+	if err != nil {
+		return err
+	}
+
 	for _, sentence := range q.SkippedLogins {
 		c.say(wrap(sentence, ""))
 	}
 
 	switch {
-	case err != nil:
-		return err
 	case c.request.Preview:
 		c.previewTrust(q)
 		return nil

@@ -56,7 +56,7 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 	}
 
 	report, err := plan.Apply(ctx)
-	c.printReport(report)
+	c.printReport(report) // the user must learn what was changed before an error
 	if err != nil {
 		return err
 	}

@@ -101,6 +101,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 			return err
 		}
 
+		// The introduction is printed even after an error, with whatever could be read.
 		all, err := s.Inbox.Overview(ctx)
 		builds = buildsIntroduction(all, who, env.AgentCommand(host.Host{}), asFlag)
 		return err

@@ -35,7 +35,7 @@ from that name are taken back.`,
 					return err
 				}
 				to, err := s.Unsend(cmd.Context(), id, as)
-				if to != "" {
+				if to != "" { // the message is gone, even if cleaning up after it failed
 					env.PrintResult(unsentJSON{id, to}, "took back message %d to %s\n", id, to)
 				}
 				return err

@@ -108,7 +108,7 @@ func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.
 
 func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
 	done, err := service.Ack(ctx, in, env.Caller(), request)
-	for _, one := range done {
+	for _, one := range done { // these are acked, even if a later batch failed
 		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: one.Owner}, "acked %d\n", one.Item)
 		env.Notes(one.Notes)
 	}

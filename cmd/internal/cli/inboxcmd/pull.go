@@ -161,8 +161,11 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 	}
 
 	limit, err := cli.Number("max-bytes", f.maxBytes, inbox.MinMaxBytes)
+	if err != nil {
+		return request, err
+	}
 	request.MaxBytes = int(min(limit, 1<<30))
-	return request, err
+	return request, nil
 }
 
 // setReplyProgram makes the reply commands in delivered messages name this pull's database.
@@ -229,7 +232,7 @@ func withTimeLimit(
 	env.KeepLog = limit.isSet
 	err = env.WithInbox(ctx, func(in *app.Inbox) (err error) {
 		pulled, err = do(ctx, in)
-		for _, skip := range pulled.Skipped {
+		for _, skip := range pulled.Skipped { // a failed pull reports them too
 			noteSkip(env, skip)
 		}
 		return err

@@ -139,7 +139,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Servers: settings.Watch.Hosts, Out: env.Out, Note: env.Note,
 			NoLastWords: settings.NoLastWords,
 		})
-		tellOfSlowItems(ctx, env, in, pulled, request)
+		tellOfSlowItems(ctx, env, in, pulled, request) // even after an error, since a slow item may have caused it
 		return pulled, err
 	})
 	return err

@@ -188,6 +188,10 @@ func (f jsonForm) addNamedFields(row *pullItemJSON) error {
 		return nil
 	}
 	item, err := f.item(row.Item)
+	if err != nil {
+		return err
+	}
+
 	if f.named["key"] {
 		row.Key = item.Key
 	}
@@ -197,7 +201,7 @@ func (f jsonForm) addNamedFields(row *pullItemJSON) error {
 	if f.named["created_at"] {
 		row.CreatedAt = &item.CreatedAt
 	}
-	return err
+	return nil
 }
 
 // noteStrayFields tells a user whose --jq reads fields that no line of a pull has, and so probably prints null.

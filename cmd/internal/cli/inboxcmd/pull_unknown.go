@@ -33,10 +33,14 @@ func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err err
 			return nil
 		}
 		bindings, err := in.Status(ctx)
+		if err != nil {
+			return err
+		}
+
 		for _, b := range bindings {
 			names = append(names, b.Subscriber)
 		}
-		return err
+		return nil
 	})
 
 	if absent {

@@ -63,8 +63,11 @@ func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID er
 	advice := ""
 	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no advice
 		all, err := service.ReadDirectory(ctx, in)
+		if err != nil {
+			return err
+		}
 		advice = env.KindAdvice(all, name)
-		return err
+		return nil
 	})
 	if isNumber := strings.Trim(name, "0123456789") == ""; advice == "" || isNumber {
 		return notAnID

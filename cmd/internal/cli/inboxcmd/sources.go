@@ -135,7 +135,7 @@ the command's standard error, and says if different events share an id.`,
 				return err
 			}
 			id, err := runner.Run(ctx, env.WithInbox, onlyIfDue)
-			if id != 0 {
+			if id != 0 { // the item is published, even if a later step failed
 				env.Print("%d\n", id)
 			}
 			return err
@@ -148,6 +148,7 @@ the command's standard error, and says if different events share an id.`,
 }
 
 func previewSource(ctx context.Context, env *cli.Env, runner *sources.Runner) error {
+	// The command's output is shown even after an error, which it may explain.
 	preview, err := runner.Preview(ctx, env.Clock.Now().Unix())
 	for i, line := range preview.Stderr {
 		if i == 0 {

@@ -49,7 +49,7 @@ lines of the kind "branch" say what each watched branch waits for.`,
 				}
 				if env.Tabular() {
 					text, err := statusText(cmd.Context(), env, s, all)
-					env.Print("%s", text)
+					env.Print("%s", text) // after an error, the parts that could be read
 					return err
 				}
 				if all {
@@ -69,14 +69,16 @@ lines of the kind "branch" say what each watched branch waits for.`,
 // subscription. Problems that need attention go to standard error.
 func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
 	bindings, err := s.Bindings(ctx)
-	for _, b := range bindings {
-		printBinding(env, b)
-	}
-	noteBroken(env, bindings)
 	if err != nil {
 		return err
 	}
 
+	for _, b := range bindings {
+		printBinding(env, b)
+	}
+	noteBroken(env, bindings)
+
+	// Each step below prints the findings that it could read before it returns its error.
 	aboutBuilds, err := service.BuildFindings(ctx, s.Builds)
 	for _, finding := range aboutBuilds {
 		if finding.Remedy == "" {

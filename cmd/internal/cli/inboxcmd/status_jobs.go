@@ -21,9 +21,13 @@ func readJobsSection(ctx context.Context, env *cli.Env, s *service.Service, over
 		subs, foot = subs[:maxJobRows], fmt.Sprintf("  %d subscriptions have jobs; --all counts those of each\n", len(subs))
 	}
 	rows, err := s.ProgressOf(ctx, subs)
+	if err != nil {
+		return cli.Section{}, err
+	}
+
 	section := env.TableSection(progressTable(rows))
 	section.Foot = foot
-	return section, err
+	return section, nil
 }
 
 func progressTable(all []service.Progress) cli.Table {

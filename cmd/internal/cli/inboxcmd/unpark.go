@@ -44,7 +44,7 @@ prints what it has unparked even if it then fails.
 			}
 			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
 				done, err := service.Unpark(cmd.Context(), in, request, all)
-				for _, one := range done {
+				for _, one := range done { // these are unparked, even if a later batch failed
 					env.Notes(one.Notes)
 					env.PrintResult(unparkJSON{one.Item, request.Subscription, true}, "unparked %d\n", one.Item)
 				}

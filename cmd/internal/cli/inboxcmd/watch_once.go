@@ -21,7 +21,7 @@ func explainWatch(ctx context.Context, env *cli.Env, watch builds.Watch) error {
 	watch.Polled = func(outcome builds.Outcome) { outcomes = append(outcomes, outcome) }
 	pollErr := env.Net.Watch(ctx, watch)
 	paragraphs, err := watch.Builds.Explain(ctx, outcomes)
-	env.Print("%s", strings.Join(paragraphs, "\n"))
+	env.Print("%s", strings.Join(paragraphs, "\n")) // Explain returns them even with an error
 	return cmp.Or(pollErr, err, env.Flush())
 }
 

@@ -26,13 +26,17 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 		var names []string
 		err := withOutbox(cmd.Context(), env, func(box openedOutbox) error {
 			entries, err := box.List(cmd.Context(), lane[0], lane[1])
+			if err != nil {
+				return err
+			}
+
 			for _, e := range entries {
 				names = append(names, domain.Escape([...]string{e.WorkspaceID, e.SessionID, e.ID}[len(args)]))
 				if offersIDs {
 					names = append(names, domain.Escape(e.ID))
 				}
 			}
-			return err
+			return nil
 		})
 		return cli.CompleteFrom(names, begun, err)
 	}
@@ -44,10 +48,14 @@ func completeIDs(env *cli.Env) cobra.CompletionFunc {
 		var ids []string
 		err := withOutbox(cmd.Context(), env, func(box openedOutbox) error {
 			entries, err := box.List(cmd.Context(), "", "")
+			if err != nil {
+				return err
+			}
+
 			for i := 0; i < len(entries) && len(args) == 0; i++ {
 				ids = append(ids, domain.Escape(entries[i].ID))
 			}
-			return err
+			return nil
 		})
 		return cli.CompleteFrom(ids, begun, err)
 	}

@@ -42,6 +42,10 @@ last_error=. --json includes the text.
 					return printListScreen(cmd.Context(), env, box, names[0], names[1])
 				}
 				entries, err := box.List(cmd.Context(), names[0], names[1])
+				if err != nil {
+					return err
+				}
+
 				for _, e := range entries {
 					if env.JSON {
 						_ = env.PrintRaw([]byte(domain.Escape(domain.JSON(e)))) // a write error is reported when the output is flushed
@@ -49,7 +53,7 @@ last_error=. --json includes the text.
 						env.Print("%s\n", entryLine(e, env.Clock.Now()))
 					}
 				}
-				return err
+				return nil
 			})
 		},
 	})

@@ -140,7 +140,7 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	defer cancel()
 	defer stopOnSignals(env, service, cancel)()
 	if once {
-		done, err := service.RunOnce(ctx, nil)
+		done, err := service.RunOnce(ctx, nil) // the user must learn what was sent before an error
 		printAnswer(env, describeRound(done), done, "sent %d verified %d delivered %d recovered %d\n", done.Sent, done.Verified, done.Delivered, done.Recovered)
 		noteUnconfirmed(env, done)
 		return err
