@@ -36,11 +36,15 @@ An error that says "already acked by WHO at SECONDS" or "leased by WHO until SEC
 
 func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
 	done, err := s.ackItems(ctx, input)
+	if err != nil {
+		return out, err
+	}
+
 	for _, one := range done {
 		out.Acked = append(out.Acked, one.Acked)
 		out.Notes = append(out.Notes, one.Notes...)
 	}
-	return out, err
+	return out, nil
 }
 
 func (s *server) ackItems(ctx context.Context, input ackInput) (done []service.Acked, err error) {
@@ -80,11 +84,15 @@ Only a subscription with share one and consume on-ack leases items.`,
 
 func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err error) {
 	done, err := s.nackAttempt(ctx, input, 0)
+	if err != nil {
+		return out, err
+	}
+
 	for _, one := range done {
 		out.Nacked = append(out.Nacked, one.Nacked)
 		out.Notes = append(out.Notes, one.Notes...)
 	}
-	return out, err
+	return out, nil
 }
 
 // nackAttempt releases the caller's leases on items, so that they can be delivered again. If

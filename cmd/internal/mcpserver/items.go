@@ -44,13 +44,17 @@ func (s *server) publish(ctx context.Context, input publishInput) (out publishOu
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		published, err := svc.Publish(ctx, message)
+		if err != nil {
+			return err
+		}
+
 		out = publishOutput{
 			ID:        published.ID,
 			Scheduled: published.Scheduled,
 			Duplicate: published.Duplicate,
 			Notes:     published.Notes,
 		}
-		return err
+		return nil
 	})
 	return out, err
 }
@@ -131,8 +135,11 @@ func (s *server) addShow(to *sdk.Server) {
 		}
 		err = s.withService(ctx, func(svc *service.Service) error {
 			job, err := svc.Inbox.Job(ctx, input.ID)
+			if err != nil {
+				return err
+			}
 			out = showOutput{itemOf(job.ItemView), job.States}
-			return err
+			return nil
 		})
 		return out, err
 	})

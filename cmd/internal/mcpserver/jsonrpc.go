@@ -120,10 +120,14 @@ func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	params := members["params"]
 	delete(members, "params")
 	message, err := jsonrpc.DecodeMessage([]byte(domain.JSON(members)))
+	if err != nil {
+		return nil, err
+	}
+
 	if request, ok := message.(*jsonrpc.Request); ok {
 		request.Params = params
 	}
-	return message, err
+	return message, nil
 }
 
 // maxKeptDepth is the nesting depth at which truncateNesting cuts a request. It is deeper than any

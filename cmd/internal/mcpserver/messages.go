@@ -72,8 +72,11 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		sent, err := svc.Send(ctx, request)
+		if err != nil {
+			return err
+		}
 		out = sentOf(sent...)
-		return err
+		return nil
 	})
 	return out, err
 }
@@ -153,8 +156,11 @@ func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, e
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		sent, err := svc.Reply(ctx, app.Reply{Message: input.ID, From: who.Sender, Text: input.Text})
+		if err != nil {
+			return err
+		}
 		out = sentOf(sent)
-		return err
+		return nil
 	})
 	return out, err
 }

@@ -105,10 +105,14 @@ func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows 
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		done, err := session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
+		if err != nil {
+			return err
+		}
+
 		for _, one := range done {
 			rows = append(rows, one.Row())
 		}
-		return err
+		return nil
 	})
 	return rows, err
 }
@@ -144,8 +148,11 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput)
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
 	who, err := s.identifyReader(ctx, input.As)
+	if err != nil {
+		return request, err
+	}
 	request.Subscriber, request.Also, request.Wants = who.Name, who.Also, who.Wants
-	return request, err
+	return request, nil
 }
 
 // pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items

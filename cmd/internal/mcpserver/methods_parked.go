@@ -26,6 +26,10 @@ func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) 
 	rows := []deadLetterRow{}
 	err := s.withService(ctx, func(svc *service.Service) error {
 		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
+		if err != nil {
+			return err
+		}
+
 		for _, letter := range letters {
 			rows = append(rows, deadLetterRow{
 				Item:    letter.ID,
@@ -35,7 +39,7 @@ func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) 
 				Error:   letter.Error,
 			})
 		}
-		return err
+		return nil
 	})
 	return rows, err
 }

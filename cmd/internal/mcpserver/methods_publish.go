@@ -48,10 +48,14 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	rows := make([]publishOutput, len(items))
 	err := s.withService(ctx, func(svc *service.Service) error {
 		done, err := svc.PublishBatch(ctx, input.Queue, drafts)
+		if err != nil {
+			return err
+		}
+
 		for i, one := range done {
 			rows[i] = publishOutput{ID: one.ID, Scheduled: one.Scheduled, Duplicate: one.Duplicate, Notes: svc.PublishNotes(ctx, messages[i], one)}
 		}
-		return err
+		return nil
 	})
 	return rows, err
 }

@@ -54,10 +54,14 @@ func (s *server) scheduledRows(ctx context.Context, input listScheduledInput) ([
 	rows := []scheduledRow{}
 	err := s.withService(ctx, func(svc *service.Service) error {
 		waiting, err := svc.Inbox.ListScheduled(ctx, input.Queue, cmp.Or(input.Limit, defaultListItems))
+		if err != nil {
+			return err
+		}
+
 		for _, m := range waiting {
 			rows = append(rows, scheduledRow{Scheduled: m.Number, Queue: m.Queue, Key: m.Key, Payload: m.Payload, At: m.At, ExpiresAt: m.ExpiresAt})
 		}
-		return err
+		return nil
 	})
 	return rows, err
 }

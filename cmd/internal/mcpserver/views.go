@@ -50,8 +50,11 @@ func (s *server) addList(to *sdk.Server) {
 		err = s.withService(ctx, func(svc *service.Service) (err error) {
 			if input.Queue == "" {
 				found, err := svc.Inbox.Queues(ctx)
+				if err != nil {
+					return err
+				}
 				out.Queues = append([]inbox.QueueCount{}, found...)
-				return err
+				return nil
 			}
 			out.Items, out.LeftOut, err = input.items(ctx, svc.Inbox)
 			return err
