@@ -46,9 +46,13 @@ func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 		return nil, err
 	}
 	agents, err := s.withSessions(all.Agents)
+	if err != nil {
+		return nil, err
+	}
+
 	bounds.markAgents(agents)
 	s.addReminders(ctx, agents, all.Queues)
-	return agents, err
+	return agents, nil
 }
 
 // addReminders tells the idle sessions of some agents when their next reminder is due.
@@ -75,6 +79,10 @@ func (s *Service) ClosedBuildNotes(ctx context.Context, agents []Agent) (notes [
 		return nil, nil
 	}
 	findings, err := BuildFindings(ctx, s.Builds)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, finding := range findings {
 		isOfClosedAgent := slices.ContainsFunc(agents, func(a Agent) bool { return a.Name == finding.Agent && a.Closed() })
 		if isOfClosedAgent {
@@ -82,7 +90,7 @@ func (s *Service) ClosedBuildNotes(ctx context.Context, agents []Agent) (notes [
 			notes = append(notes, finding.Text+"; "+remedy)
 		}
 	}
-	return notes, err
+	return notes, nil
 }
 
 // Roster is like Agents, but fast enough for hooks. It evaluates no filters, so its unread counts

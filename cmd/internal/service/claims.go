@@ -21,6 +21,7 @@ type Acked struct {
 // Ack acks items for a subscriber, or else for one of the caller's roles. Each result has a note for every fact that
 // may surprise the subscriber. A request with Through can return results together with an error.
 func Ack(ctx context.Context, in *app.Inbox, caller session.Caller, request app.AckMany) ([]Acked, error) {
+	// If a later batch fails, the items that are already acked are returned with the error.
 	done, err := session.WithRoleFallback(caller, &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
 
 	results := make([]Acked, len(done))

@@ -16,13 +16,17 @@ import (
 // Deliveries returns what has become of an item in each subscription of its queue (ASK-2).
 func Deliveries(ctx context.Context, in *app.Inbox, item inbox.Item) ([]tracking.Delivery, error) {
 	byItem, err := private.InboxOf(in).Deliveries(ctx, []inbox.Item{item}, func(inbox.Subscription) bool { return true })
+	if err != nil {
+		return byItem[item.ID], err
+	}
+
 	deliveries := byItem[item.ID]
 	for i, d := range deliveries {
 		if d.IsJob {
 			deliveries[i].Resume = resumeCommandOf(ctx, in, d.Subscription, item.ID)
 		}
 	}
-	return deliveries, err
+	return deliveries, nil
 }
 
 // JobRow is an item of a list, with what has become of it.

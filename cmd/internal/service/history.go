@@ -88,10 +88,14 @@ func (r *historyReader) measureSkew(ctx context.Context) error {
 		return nil
 	}
 	now, err := r.service.Inbox.Now(ctx)
+	if err != nil {
+		return err
+	}
+
 	if skew := time.Duration(now-time.Now().Unix()) * time.Second; skew.Abs() > time.Second {
 		r.skew = skew
 	}
-	return err
+	return nil
 }
 
 // timeOf converts a Unix time of the inbox to this machine's clock.

@@ -33,11 +33,15 @@ func (s *Service) WaitingMessages(ctx context.Context, o app.OpenMail) ([]app.Le
 		return nil, 0, err
 	}
 	acked, err := s.BlockingQuestions(ctx)
+	if err != nil {
+		return page, total, err
+	}
+
 	acked = slices.DeleteFunc(acked, func(l app.Letter) bool { return l.To != o.To || !l.Done })
 	if o.Skip == 0 && o.Limit > 0 {
 		page = slices.Concat(acked, page)
 	}
-	return page, total + len(acked), err
+	return page, total + len(acked), nil
 }
 
 // BlockingQuestions returns the questions whose senders are waiting for an answer, the oldest

@@ -62,6 +62,10 @@ func (v OutboxView) readSurvey(r storage.OutboxReader, query storage.EntryQuery,
 	query.Limit = cmp.Or(query.Limit, surveyPageSize)
 	for {
 		page, err := r.Entries(query)
+		if err != nil {
+			return survey, err
+		}
+
 		for _, e := range page {
 			survey.Add(e)
 			if visit != nil {
@@ -69,8 +73,8 @@ func (v OutboxView) readSurvey(r storage.OutboxReader, query storage.EntryQuery,
 			}
 			query.AfterSeq = e.Seq
 		}
-		if err != nil || isOnePage || len(page) < query.Limit {
-			return survey, err
+		if isOnePage || len(page) < query.Limit {
+			return survey, nil
 		}
 	}
 }
@@ -124,11 +128,15 @@ func (v OutboxView) readFacts(r storage.OutboxReader) (facts prompts.Facts, err 
 	}
 
 	heartbeat, err := readFigure(r, overdue.HeartbeatFigure)
+	if err != nil {
+		return facts, err
+	}
+
 	if heartbeat != 0 {
 		facts.WorkerAt = time.UnixMilli(heartbeat)
 	}
 	facts.Now = v.Now() // last, because a lease from the future counts as expired
-	return facts, err
+	return facts, nil
 }
 
 func readFigure(r storage.OutboxReader, name string) (int64, error) {

@@ -119,8 +119,11 @@ func mailWithKey(ctx context.Context, in *app.Inbox, to, key string, re int64) (
 			return nil
 		}
 		deliveries, err := Deliveries(ctx, in, item.Item)
+		if err != nil {
+			return err
+		}
 		found = append(found, PromptMail{ID: item.ID, From: m.From, To: to, At: item.CreatedAt, Text: m.Text, Unread: unreadBy(to, mailbox, deliveries)})
-		return err
+		return nil
 	})
 	return found, err
 }

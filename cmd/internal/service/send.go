@@ -64,17 +64,21 @@ func (s *Service) Recipients(m app.Send) (names []string, err error) {
 // there are none.
 func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 	present, err := s.Sessions.Agents(time.Now())
+	if err != nil {
+		return nil, err
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(present)) {
 		if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != me && isOpen(present[name]) {
 			names = append(names, name)
 		}
 	}
-	if err == nil && len(names) == 0 {
-		err = &domain.Error{
+	if len(names) == 0 {
+		return nil, &domain.Error{
 			Code: domain.NotFound, Text: Everybody + " reaches nobody: no other session is open on this machine", Remedy: "name an agent; tundish agents lists them",
 		}
 	}
-	return names, err
+	return names, nil
 }
 
 // isOpen reports whether an agent is running: it has an open session, a waiter that would wake it,

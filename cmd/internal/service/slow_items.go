@@ -27,7 +27,7 @@ func SlowItemFindings(ctx context.Context, in *app.Inbox, program string) (findi
 	if err != nil {
 		return nil, err
 	}
-	bindings, err := in.Status(ctx)
+	bindings, err := in.Status(ctx) // findings about those that could be read are shown along with the error
 
 	for _, state := range states {
 		r := slowitem.Parse(state.Data)

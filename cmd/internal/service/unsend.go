@@ -55,11 +55,15 @@ func (s *Service) Withdraw(ctx context.Context, mailbox string, id int64) (wasUn
 // removeUnusedMailbox removes an empty mailbox that only a message has created.
 func (s *Service) removeUnusedMailbox(ctx context.Context, mailbox string) error {
 	agents, err := s.Roster(ctx)
+	if err != nil {
+		return err
+	}
+
 	isUnused := slices.ContainsFunc(agents, func(a Agent) bool {
 		return a.Name == inbox.MailboxOwner(mailbox) && a.IsUnknown() && a.Unread == 0
 	})
-	if err != nil || !isUnused {
-		return err
+	if !isUnused {
+		return nil
 	}
 	return private.InboxOf(s.Inbox).DeleteUnusedMailbox(ctx, mailbox)
 }

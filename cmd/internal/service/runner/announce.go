@@ -66,6 +66,7 @@ func (r *runner) announceFailure(ctx context.Context, d app.Delivery, result pro
 // announceUnstored prints what has become of a job whose result this runner has not stored. The program itself may
 // have acked or cancelled it.
 func (r *runner) announceUnstored(ctx context.Context, d app.Delivery, outcome string) {
+	// An ack settles the question, even if the rest of the job cannot be read.
 	job, err := r.service.Inbox.Job(context.WithoutCancel(ctx), d.ID)
 	isAcked := slices.ContainsFunc(job.Acks, func(ack inbox.Ack) bool { return ack.Subscription == r.Subscription })
 

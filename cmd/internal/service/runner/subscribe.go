@@ -77,10 +77,14 @@ func (r *runner) prepareSubscription(ctx context.Context) error {
 		return nil
 	}
 	movedFrom, err := private.InboxOf(r.service.Inbox).CreateSubscription(ctx, r.Subscription, r.Subscriber, newRules(r.Queue), r.logger())
+	if err != nil {
+		return err
+	}
+
 	if movedFrom != "" {
 		r.Note("%s now reads the queue %q instead of %q, which has never had an item", r.Subscription, r.Queue, movedFrom)
 	}
-	return err
+	return nil
 }
 
 // checkSubscription returns an error unless a runner with these options can use a subscription.

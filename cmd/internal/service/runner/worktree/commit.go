@@ -93,9 +93,13 @@ func (w *Worktree) afterHooks(ctx context.Context, index string) (result CommitR
 // one that was committed. It returns the status afterward.
 func (w *Worktree) takeSparedFilesOut(ctx context.Context, status commits.Status, index string) (commits.Status, error) {
 	changes, err := w.differences(ctx, "diff-tree", "-r", w.head, status.Head)
-	_, spared := w.baseline.Split(changes)
-	if err != nil || len(spared) == 0 {
+	if err != nil {
 		return status, err
+	}
+
+	_, spared := w.baseline.Split(changes)
+	if len(spared) == 0 {
+		return status, nil
 	}
 
 	message, err := w.git(ctx, "log", "-1", "--no-show-signature", "--format=%B", status.Head, "--")

@@ -18,12 +18,16 @@ func (w *Worktree) filtersOf(ctx context.Context, names []string) (map[string]st
 	}
 
 	output, err := w.output(ctx, call{args: []string{"check-attr", "-z", "--stdin", "filter"}, input: joinRecords(names)})
+	if err != nil {
+		return nil, err
+	}
+
 	for fields := range slices.Chunk(strings.Split(output, "\x00"), 3) { // the path, the attribute and its value
 		if len(fields) == 3 && commits.MayEncrypt(fields[2]) {
 			filters[fields[0]] = fields[2]
 		}
 	}
-	return filters, err
+	return filters, nil
 }
 
 // checkFilters returns an error if staging some changes might put an encrypted file into git in clear text (WORK-8.15).

@@ -22,10 +22,14 @@ type Unfinished struct {
 // is also valid after an error.
 func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (unfinished Unfinished, _ error) {
 	work, err := w.Stage(ctx)
-	unfinished.DroppedCommit = work.DroppedCommit
-	hasCommits := w.head != w.baseline.Head
-	if err != nil || len(work.Changes) == 0 && !hasCommits {
+	unfinished.DroppedCommit = work.DroppedCommit // the commit is dropped, even if a later step failed
+	if err != nil {
 		return unfinished, err
+	}
+
+	hasCommits := w.head != w.baseline.Head
+	if len(work.Changes) == 0 && !hasCommits {
+		return unfinished, nil
 	}
 
 	index, err := w.indexWithout(ctx, work.spared)
@@ -50,6 +54,7 @@ func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (unfinished Un
 	w.head = w.baseline.Head
 	unfinished.HasCommits = hasCommits
 
+	// The work is undone by now, so even an incomplete status is used to name the uncovered files.
 	status, err := w.status(ctx)
 	w.baseline, unfinished.Uncovered = w.baseline.AfterUndoing(work.ignored, status)
 	return unfinished, err
