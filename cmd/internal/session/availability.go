@@ -114,7 +114,7 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 	// A reminder may become an item at any moment. It is found in one of its forms if the scheduled messages are read first.
 	reminderAt, err := NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
 	coming := comingMail{version: version, workedAt: s.WorkedAt, reminderAt: reminderAt}
-	errs := []error{err}
+	errs := []error{err} // an error only keeps the result out of the cache
 
 	p := r.pullOfWakingMail(s, only, now)
 	p.MaxBytes, p.Limit = maxComingBytes, maxComingItems

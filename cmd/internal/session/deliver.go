@@ -45,7 +45,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	event := d.event()
 
 	s, err := r.Identify(ctx, &d.Hook)
-	defer func() { r.warn(d, s, r.tendInHook(ctx, &d.Hook, s, event.TurnEnd)) }()
+	defer func() { r.warn(d, s, r.tendInHook(ctx, &d.Hook, s, event.TurnEnd)) }() // even if the session cannot be identified
 	if err != nil {
 		return pulled, err
 	}

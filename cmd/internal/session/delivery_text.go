@@ -81,12 +81,16 @@ func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxB
 	l.items, l.hasData = nil, false // the next try may leave the jobs out
 	err = l.records.EditWorker(ctx, l.session, func(worker jobs.Worker) (_ jobs.Worker, err error) {
 		pulled, err = l.pullWithin(private.WithAllowance(ctx, l.allowanceOf(worker)), in, p, maxBytes, out, form)
+		if err != nil {
+			return worker, err
+		}
+
 		if pulled.Delivered > 0 {
 			for _, batch := range l.batches {
 				worker = worker.Take(batch.Leases)
 			}
 		}
-		return worker, err
+		return worker, nil
 	})
 	return pulled, err
 }

@@ -160,13 +160,14 @@ func (r *Registry) CheckPausable(agent string) error {
 	}
 
 	waiters, err := r.Records.Waiters() // some waiters have no session record
+	if err != nil {
+		return err
+	}
+
 	for _, waiter := range waiters {
 		if waiter.Subscriber == agent {
 			return nil
 		}
-	}
-	if err != nil {
-		return err
 	}
 
 	remedy := "leave the name out to pause all sessions"

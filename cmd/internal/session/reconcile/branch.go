@@ -38,13 +38,14 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 		return c
 	}
 	upstream, err := git.UpstreamOf(ctx, folder)
-	c.Upstream = r.Records.Resolve(upstream)
-	if err == nil || errors.Is(err, git.ErrNoServer) {
+	if err != nil {
+		isFailure := !errors.Is(err, git.ErrNoServer) && git.CheckedOut(folder) != "" // having no server or no branch is normal
+		if isFailure {
+			c.GitError, c.RetryAt = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
+		}
 		return c
 	}
-	if git.CheckedOut(folder) != "" { // having no branch is not a failure
-		c.GitError, c.RetryAt = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
-	}
+	c.Upstream = r.Records.Resolve(upstream)
 	return c
 }
 

@@ -74,10 +74,14 @@ func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.Kn
 		}
 	}
 	forgotten, err := in.ForgetSessions(ctx, names) // also removes unused branch subscriptions
+	if err != nil {
+		return err
+	}
+
 	for _, name := range forgotten {
 		r.Records.Forget(name)
 	}
-	return err
+	return nil
 }
 
 // removeGone removes the sessions whose folders have been gone for long, with their mail.
@@ -106,11 +110,15 @@ func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, folderIDByName m
 		return nil
 	}
 	done, err := in.RemoveSessions(ctx, folderIDByName, rules.Week)
+	if err != nil {
+		return err
+	}
+
 	for _, name := range done {
 		r.Records.Forget(name)
 		r.Records.UnmarkGone(name)
 	}
-	return err
+	return nil
 }
 
 // stillGone reports whether the folder of a gone session is still deleted, and no later session has

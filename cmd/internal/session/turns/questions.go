@@ -46,6 +46,7 @@ func (t Tracker) settleMessages(ctx context.Context, in *app.Inbox, h Hook, s *r
 
 // questionsToSettle returns the ids of the open messages to a name that a prompt in the session settles.
 func questionsToSettle(ctx context.Context, in *app.Inbox, s *rules.Session, name string) (ids []int64, _ error) {
+	// The questions that were read before an error can still be settled.
 	open, _, err := in.OpenMail(ctx, app.OpenMail{To: name, Limit: maxSettled})
 	for _, letter := range open {
 		if s.IsSettledByPrompt(letter.Message, letter.At) {
