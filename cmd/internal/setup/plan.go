@@ -110,6 +110,10 @@ func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 	r := plan.Request
 	changes, err := h.PlanRemoval(r.Place)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, change := range changes {
 		others := slices.DeleteFunc(slices.Clone(change.Subscribers), func(who string) bool { return who == r.Role })
 		if r.Role != "" && len(others) > 0 {
@@ -117,7 +121,7 @@ func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 				change.Path, strings.Join(others, " and "), r.Role)
 		}
 	}
-	return changes, err
+	return changes, nil
 }
 
 // hookRole returns the role to write into the hook's command, or "" if each session is to get its

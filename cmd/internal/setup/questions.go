@@ -115,8 +115,11 @@ func (plan *Plan) lacksPermissions(p *HostPlan) bool {
 	}
 
 	binary, err := plan.deps.hookBinary()
+	if err != nil { // NewPlan reports it
+		return false
+	}
 	in, _ := AgentInbox(plan.deps.Database, place, binary)
-	if err != nil || h.AllowedElsewhere(place, in) { // NewPlan reports both
+	if h.AllowedElsewhere(place, in) { // NewPlan reports this too
 		return false
 	}
 	changes, _ := h.PlanAllow(place, in, nil) // nothing can be added to a file that cannot be used

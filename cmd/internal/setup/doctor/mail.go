@@ -115,6 +115,7 @@ func (d *diagnosis) checkSubscriptions(subscriptions []app.SubscriptionStatus) {
 // checkRememberedLimits reports queues for which the database remembers another owner's limits that differ
 // from those of this configuration (RET-5).
 func (d *diagnosis) checkRememberedLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+	// The limits that were read before an error are still worth reporting.
 	held, err := in.HeldLimits(ctx)
 	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Owner == tasks.LimitOwner || l.Retention() == limits(l.Queue) })
 	for _, l := range slices.CompactFunc(held, func(a, b app.QueueLimit) bool { return a.Queue == b.Queue }) {

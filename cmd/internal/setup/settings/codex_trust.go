@@ -136,11 +136,17 @@ func checkCodexPluginTrust(p Place, id string) []Finding {
 	if len(installed) == 0 {
 		return []Finding{bad("the files of the plugin are gone", "run codex plugin add "+id)}
 	}
+
+	const question = "whether the hooks of the plugin are trusted: "
 	f, err := readFile(installed[len(installed)-1])
-	found, findErr := codex().hookFile.editor.find(f.text)
-	if err = errors.Join(err, findErr); err != nil {
-		return []Finding{unknown("whether the hooks of the plugin are trusted: "+err.Error(), "")}
+	if err != nil {
+		return []Finding{unknown(question+err.Error(), "")}
 	}
+	found, err := codex().hookFile.editor.find(f.text)
+	if err != nil {
+		return []Finding{unknown(question+err.Error(), "")}
+	}
+
 	if wrong := codexSkippedHooks(id+":"+hooks, config, found); len(wrong) > 0 {
 		return wrong
 	}

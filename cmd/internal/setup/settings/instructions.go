@@ -143,10 +143,12 @@ func (s Settings) ReadsInstructionsIn(p Place, c *Change) bool {
 // would write now, and again is the command that writes it.
 func (s Settings) CheckInstructions(p Place, text, again string) []Finding {
 	all, err := s.readInstructions(p)
+	if err != nil {
+		return []Finding{{Note, err.Error(), ""}}
+	}
+
 	at := slices.IndexFunc(all, func(in instructionsFile) bool { return in.Found })
 	switch {
-	case err != nil:
-		return []Finding{{Note, err.Error(), ""}}
 	case at < 0:
 		return nil
 	case at > 0:

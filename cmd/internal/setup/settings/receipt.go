@@ -197,15 +197,19 @@ type draft struct {
 // edit replaces the planned text of a grant's file with the result of do. It reports whether the text has
 // changed.
 func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
-	path := d.host.grantFile(d.place, g)
-	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
-	if i < 0 && d.err == nil {
-		var f file
-		f, d.err = readFile(path)
-		i, d.changes = len(d.changes), append(d.changes, &Change{Path: path, file: f, after: f.text, mode: fileMode(d.place, f, false)})
-	}
 	if d.err != nil {
 		return false
+	}
+
+	path := d.host.grantFile(d.place, g)
+	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
+	if i < 0 {
+		f, err := readFile(path)
+		if err != nil {
+			d.err = err
+			return false
+		}
+		i, d.changes = len(d.changes), append(d.changes, &Change{Path: path, file: f, after: f.text, mode: fileMode(d.place, f, false)})
 	}
 
 	c := d.changes[i]
