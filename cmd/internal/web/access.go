@@ -189,10 +189,14 @@ func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	defer func() { _ = response.Body.Close() }()
 
 	text, err := io.ReadAll(io.LimitReader(response.Body, 10_000))
+	if err != nil {
+		return portErr
+	}
+
 	signInPath, shown, ok := strings.Cut(string(text), "\n")
 	isOurServer := ok && response.StatusCode == http.StatusOK && strings.HasPrefix(signInPath, "/?code=")
 	switch {
-	case err != nil || !isOurServer:
+	case !isOurServer:
 		return portErr
 	case shown != s.description():
 		return &domain.Error{

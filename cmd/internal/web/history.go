@@ -52,9 +52,13 @@ func (s *server) fillHistory(r *http.Request, p *page) error {
 		return err
 	}
 	data, err := s.readHistory(r.Context(), query)
+	if err != nil {
+		return err
+	}
+
 	data.Before = before
 	p.Data = data
-	return err
+	return nil
 }
 
 func (s *server) readHistory(ctx context.Context, query service.HistoryQuery) (historyData, error) {

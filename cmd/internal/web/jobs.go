@@ -49,11 +49,15 @@ func (s *server) addJobBars(ctx context.Context, all app.Overview, rows []queueR
 	}
 	subs := slices.DeleteFunc(service.JobSubscriptions(all), func(sub app.SubscriptionStatus) bool { return rowOf(sub.Queue) < 0 })
 	counted, err := s.ProgressOf(ctx, subs[:min(len(subs), maxRows)])
+	if err != nil {
+		return err
+	}
+
 	for _, one := range counted {
 		row := &rows[rowOf(one.Queue)]
 		row.Bars = append(row.Bars, jobBar{one})
 	}
-	return err
+	return nil
 }
 
 // withJobBars returns a queue with its bars. A snapshot has only those of the home page.
