@@ -34,9 +34,13 @@ func (in Inbox) Cancel(ctx context.Context, queue, key string) (cancelled int, e
 		}
 	}
 	done, err := private.InboxOf(in.Inbox).Cancel(ctx, queue, key)
-	done.Stopped += cancelled
-	if err == nil && done.IsTooLate() {
-		err = &domain.Error{Code: domain.Claimed, Text: fmt.Sprintf("it is too late to cancel the job %q in the queue %q", key, queue), Err: ErrTooLate}
+	if err != nil {
+		return cancelled, err
 	}
-	return done.Stopped, err
+
+	done.Stopped += cancelled
+	if done.IsTooLate() {
+		return done.Stopped, &domain.Error{Code: domain.Claimed, Text: fmt.Sprintf("it is too late to cancel the job %q in the queue %q", key, queue), Err: ErrTooLate}
+	}
+	return done.Stopped, nil
 }

@@ -36,7 +36,7 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 	s := logScanner{start: start}
 	lines := bufio.NewReaderSize(log, logLineBytes)
 	for {
-		line, err := readLogLine(lines)
+		line, err := readLogLine(lines) // the last line comes with an error, such as io.EOF
 		stamp, text := splitLogLine(line)
 		s.scan(stamp, text, hasRedColor(line))
 		if err == nil {
@@ -53,6 +53,7 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 // readLogLine returns the next line, cut to the size of r's buffer. It skips the rest of a longer
 // line.
 func readLogLine(r *bufio.Reader) (string, error) {
+	// ReadSlice returns data along with its errors.
 	part, err := r.ReadSlice('\n')
 	line := string(part)
 	for errors.Is(err, bufio.ErrBufferFull) {

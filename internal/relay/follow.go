@@ -81,10 +81,14 @@ func (r *Relay) refreshIdentity(ctx context.Context) error {
 func (r *Relay) currentNames(ctx context.Context) ([]string, error) {
 	names := r.self.Load().names()
 	named, err := r.inbox.State(ctx, nameState)
+	if err != nil {
+		return nil, err
+	}
+
 	if named.Version != 0 && !slices.Contains(names, string(named.Data)) {
 		names = append(names, string(named.Data))
 	}
-	return names, err
+	return names, nil
 }
 
 // followBeforeClose keeps a program that ends soon after a restore from leaving rows under a former name.

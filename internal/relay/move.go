@@ -113,7 +113,11 @@ func (r *Relay) messageOf(ctx context.Context, row row) (inbox.Scheduled, error)
 		return inbox.Scheduled{}, err
 	}
 	draft, err := r.inbox.Prepare(ctx, app.Message{Queue: row.queue, Key: row.key, Payload: row.payload, Dedupe: row.token})
+	if err != nil {
+		return inbox.Scheduled{}, err
+	}
+
 	m := draft.Scheduled(0)
 	m.At, m.ExpiresAt = row.releaseAt, row.expiresAt
-	return m, err
+	return m, nil
 }

@@ -42,13 +42,17 @@ func (r *Relay) receipts(ctx context.Context) (receipts []inbox.State, _ error) 
 // databasesWithReceipts returns the ids of the databases from which the inbox has moved rows.
 func (r *Relay) databasesWithReceipts(ctx context.Context) (ids []string, _ error) {
 	states, err := r.inbox.States(ctx, statePrefix)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, state := range states {
 		// Only a result of rand.Text has capital letters.
 		if id := strings.TrimPrefix(state.Name, statePrefix); id != strings.ToLower(id) {
 			ids = append(ids, id)
 		}
 	}
-	return ids, err
+	return ids, nil
 }
 
 func tokensIn(receipts []inbox.State) map[string]bool {

@@ -86,14 +86,21 @@ func (t table) members(ctx context.Context) (map[string]member, error) {
 	all, err := collect(ctx, t.db, func(rows *sql.Rows) (m member, _ error) {
 		var traces []byte
 		err := rows.Scan(&m.name, &m.ID, &m.FirstPath, &m.CreatedAt, &m.databaseID, &traces, &m.signsOfLife)
+		if err != nil {
+			return m, err
+		}
 		_ = json.Unmarshal(traces, &m.firstTraces) // without them, the inbox adopts nothing
-		return m, err
+		return m, nil
 	}, `SELECT name, id, first_path, created_at, database_id, first_traces, signs_of_life FROM tundish_relay_inboxes`)
+	if err != nil {
+		return nil, err
+	}
+
 	byName := make(map[string]member, len(all))
 	for _, m := range all {
 		byName[m.name] = m
 	}
-	return byName, err
+	return byName, nil
 }
 
 // addMember adds a row, unless its name is taken.

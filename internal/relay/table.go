@@ -156,8 +156,11 @@ func (t table) oldest(ctx context.Context, name string) (batch []row, full bool,
 	isFull := func(batch []row) bool { return len(batch) == batchRows || bytes >= batchBytes }
 	scan := func(rows *sql.Rows) (row, error) {
 		r, err := scanRow(rows)
+		if err != nil {
+			return r, err
+		}
 		bytes += len(r.payload)
-		return r, err
+		return r, nil
 	}
 	batch, err = collectUntil(ctx, t.db, scan, isFull, selectSQL+` AND inbox = ? ORDER BY id`, name)
 	return batch, err == nil && isFull(batch), err

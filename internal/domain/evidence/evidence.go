@@ -79,7 +79,7 @@ func (p Policy) Next(e outbox.Entry, event outbox.Event, now time.Time) (outbox.
 		e.VerifyAttempts = p.Config.MaxVerifyAttempts // asking again would not help
 	}
 	next, effect, err := p.Policy.Next(withoutNote(e), event, now)
-	if IsUnresolved(next) {
+	if IsUnresolved(next) { // a refused event returns the entry too, which must get its note back
 		next = withNote(next)
 	}
 	return next, effect, err

@@ -60,12 +60,15 @@ func (s Schedule) Next(p Progress, now int64) (plan Plan, err error) {
 	}
 	// The stored time stays unless the schedule has changed to an earlier one. Otherwise each restart
 	// would postpone the next run by a whole interval.
-	due, err := after(now)
-	if p.Due == 0 || due != 0 && due < p.Due {
-		p.Due = due
-	}
 	plan.Progress = p
-	return plan, err
+	due, err := after(now)
+	if err != nil {
+		return plan, err
+	}
+	if p.Due == 0 || due != 0 && due < p.Due {
+		plan.Due = due
+	}
+	return plan, nil
 }
 
 // after returns the first run after a second, rounded up, or 0 if there is none. stalled says that only

@@ -57,12 +57,15 @@ func (a *signalAlarm) hasOpen(path string) bool {
 // open opens the folder to monitor, and finds out whether its notifications are reliable.
 func (a *signalAlarm) open(path string) {
 	_ = a.folder.Close()
-	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
-	a.folder = folder
+	a.folder = nil
 	a.reliable = false
+
+	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
 	if err != nil {
 		return
 	}
+	a.folder = folder
+
 	// Without an owner, the signal would depend on the thread that has set the alarm.
 	if _, err := unix.FcntlInt(folder.Fd(), unix.F_SETOWN, os.Getpid()); err != nil {
 		return
