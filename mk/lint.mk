@@ -74,12 +74,11 @@ lint-shell: $(ACTIONLINT) $(SHELLCHECK)
 	$(ACTIONLINT) -shellcheck $(SHELLCHECK) .github/workflows/*.yml
 	find . -name '*.sh' ! -path './$(BIN)/*' -exec $(SHELLCHECK) --severity=warning .ci/run dist/tundish-go {} +
 
-# apidiff exits with 0 whatever it finds. A .txt beside a release's .zip lists its accepted breaks.
+RELEASED_API = $(wildcard api/go-*.zip)
+
+# apidiff exits with 0 whatever it finds.
 lint-api: $(APIDIFF)
-	@for release in api/*.zip; do \
-		broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible $$release $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
-		accepted=$${release%.zip}.txt; \
-		[ ! -f $$accepted ] || broken=$$(echo "$$broken" | grep -vxFf $$accepted); \
-		if [ -n "$$broken" ]; then echo "these changes break the Go API in $$release:"; echo "$$broken"; exit 1; fi; \
-	done
+	@[ $(words $(RELEASED_API)) = 1 ] || { echo "api/ must hold exactly one go-VERSION.zip, that of the newest release"; exit 1; }
+	@broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible $(RELEASED_API) $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
+	if [ -n "$$broken" ]; then echo "these changes break the Go API in $(RELEASED_API):"; echo "$$broken"; exit 1; fi
 	@echo "the released Go API is intact"

@@ -32,6 +32,9 @@ completions: build ## write the shell completions to bin/completions
 		echo "$(BIN)/completions/tundish.$$shell"; \
 	done
 
+# Once lint-api has passed, the new archive has everything that the old one protects.
 api: lint-api ## for a release: record today's Go API as one that must not break
-	CGO_ENABLED=1 $(APIDIFF) -m -w api/go-$(SOURCE_VERSION).zip $$($(GO) list -m)
-	zip -qd api/go-$(SOURCE_VERSION).zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*'
+	CGO_ENABLED=1 $(APIDIFF) -m -w $(BIN)/api.zip $$($(GO) list -m)
+	zip -qd $(BIN)/api.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*'
+	rm $(RELEASED_API)
+	mv $(BIN)/api.zip api/go-$(SOURCE_VERSION).zip
