@@ -42,6 +42,8 @@
 //     or [RetryAfter]. [Typed] decodes the payload for it.
 //   - To read without a worker: [Inbox.Subscribe], [Inbox.Pull] and [Inbox.Ack].
 //   - To ask what became of a job: [Inbox.Job] and [Inbox.JobByKey].
+//   - To pause a subscription: [app.Inbox.SetPaused].
+//   - To monitor backlogs: [app.Inbox.FilteredOverview].
 //   - For tests: [github.com/tundish-go/tundish/tundishtest.Open].
 //   - For dead letters: [app.Inbox.List] and [app.Inbox.Unpark], as in the example of Park.
 //   - To reach agents: [app.Inbox.Send] writes to one, [app.Inbox.Subscribe] gives it the items of a
@@ -146,8 +148,8 @@ func (in Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 // item is acked. After an error it is retried, and after the last attempt it is parked as a dead
 // letter. See also [Park] and [RetryAfter].
 //
-// A [Consumer] needs a Subscription, and a Queue to create it. Filter, Lease, MaxAttempts, Workers,
-// Backoff, Drain, Subscriber and Log are optional. See [app.Consumer] and [app.Inbox.Consume].
+// A [Consumer] needs a Subscription, and a Queue to create it. Its other fields are optional.
+// See [app.Consumer] and [app.Inbox.Consume].
 //
 // With Options.AppDB, Consume also moves the messages that were committed there to the inbox, for all
 // queues.

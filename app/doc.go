@@ -30,7 +30,9 @@
 //   - Batches and schedules: [Inbox.Prepare] with [Inbox.PublishAll]; [Inbox.ListScheduled] and
 //     [Inbox.Unschedule].
 //   - Polling another service without losing or repeating news: [Inbox.State] and [Inbox.CommitState].
-//   - Looking: [Inbox.Item], [Inbox.Queues], [Inbox.Status] and [Inbox.Overview].
+//   - Monitoring: [Inbox.Item], [Inbox.Queues], [Inbox.Status], [Inbox.Overview] and
+//     [Inbox.FilteredOverview].
+//   - Pausing and resuming a subscription: [Inbox.SetPaused].
 //   - Maintenance: [Inbox.Backup], [Inbox.Restore], [Inbox.Export], [Inbox.Import], [Inbox.Purge],
 //     [Inbox.Seek], [Inbox.Unsubscribe], [Inbox.Delete], [Inbox.Vacuum] and [Inbox.Check].
 //
@@ -39,9 +41,9 @@
 // All other methods, and their types, exist for tundish's own programs. They stay compatible, but a
 // service has no use for them:
 //
-//   - For the web page and the history: Browse, Search, Story, Conversation, OpenMail and their like.
+//   - For the web page and the history: Browse, Search, Story, Conversation, OpenMail and similar methods.
 //   - For commands that wait: Watch, Wait, Peek, Ask and TakeAnswer. Lookout is an old name of Watch.
-//   - For agents' sessions: ReserveFolder, OpenSession, CloseSession and their like.
+//   - For agents' sessions: ReserveFolder, OpenSession, CloseSession and similar methods.
 //
 // # Rule codes
 //

@@ -12,10 +12,10 @@ import (
 
 // These aliases let callers use the outbox without importing domain/outbox and ports/delivery.
 type (
-	// Entry is an accepted prompt. See go doc domain/outbox.Entry for its fields.
+	// Entry is an accepted prompt. See [outbox.Entry] for its fields.
 	Entry = outbox.Entry
-	// Config has limits and times. The zero value means the defaults. See go doc
-	// domain/outbox.Config for its fields.
+	// Config has limits and times. The zero value means the defaults. See [outbox.Config]
+	// for its fields.
 	Config = outbox.Config
 	// FieldError says which field of a Config is not valid.
 	FieldError = outbox.FieldError

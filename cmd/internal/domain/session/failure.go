@@ -16,17 +16,17 @@ type Failure struct {
 // zero value means no mail.
 type TurnMail struct {
 	Delivered time.Time // the time of the last delivery
-	Repeats   int       // how often the mail has been delivered again
+	Repeats   int       // how often the agent was asked to continue
 }
 
-// FailedWith reports whether the mail went into a turn that failed, and so must be delivered again
-// (WAKE-10).
+// FailedWith reports whether the mail went into a turn that failed, so that the agent must be asked
+// to continue (WAKE-10.2).
 func (m TurnMail) FailedWith(failure Failure) bool {
 	return !m.Delivered.IsZero() && !failure.At.Before(m.Delivered)
 }
 
-// MaxRepeats is the most times that a session is woken again with the same mail, after the turns
-// that received it have failed.
+// MaxRepeats is the most times that a session is woken to continue with the same mail after a
+// failed turn.
 const MaxRepeats = 3
 
 const (
@@ -50,7 +50,7 @@ func (f Failure) Reason() Reason {
 	return APIError
 }
 
-// repeatTime returns when the mail of the failed turn is delivered again, given the number of
+// repeatTime returns when the agent is asked to continue the failed turn, given the number of
 // repeats so far.
 func (f Failure) repeatTime(repeats int) time.Time {
 	if f.Reset.After(f.At) {
@@ -104,8 +104,8 @@ func Stoppage(f Facts) WakeBlocker {
 		return WakeBlocker{}
 	}
 
-	// New mail would still wake this session. But its interrupted work resumes only if the mail of
-	// the failed turn is delivered again.
+	// New mail would still wake this session. But its interrupted work resumes only if the agent is
+	// asked to continue.
 	nextTurn := f.TurnMail.Delivered // mail has woken the session since, but the host may not show that turn yet
 	if f.TurnMail.FailedWith(f.Failure) {
 		nextTurn = f.Failure.repeatTime(f.TurnMail.Repeats)
