@@ -26,13 +26,16 @@ GH      ?= $(CLIENTS)/gh/bin/gh
 GLAB    := $(CLIENTS)/glab/bin/glab
 OPENAPI := $(PEERS)/node_modules/@octokit/openapi
 
+# A folder of its own lets npm install this while it installs the others.
+WEBHOOKS := $(PEERS)/webhooks/node_modules/@octokit/webhooks-examples
+
 $(CLIENTS)/gh/bin/gh:     PACKAGE := gh=2.102.0
 $(CLIENTS)/glab/bin/glab: PACKAGE := glab=1.91.0
 $(CLIENTS)/gh/bin/gh $(CLIENTS)/glab/bin/glab:
 	micromamba create --yes --quiet --always-copy -p "$(CLIENTS)/$(@F)" -c conda-forge $(PACKAGE)
 
 # What make axe, make github and make gitlab download.
-peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(GLAB) $(filter $(CLIENTS)/%,$(GH))
+peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(WEBHOOKS) $(GLAB) $(filter $(CLIENTS)/%,$(GH))
 
 # These long tests get answers that no short one gets, such as a cancelled check or a bot's review.
 SIMULATIONS := TestEachPullRequestOfASimulatedWeek|TestEveryPullRequestIsMerged|TestAUserWhoMerges|TestEachWayOfWorking|TestAHundredLeftPullRequests
@@ -40,8 +43,10 @@ SIMULATIONS := TestEachPullRequestOfASimulatedWeek|TestEveryPullRequestIsMerged|
 # The test server records what the poller's tests and gh exchange with it. The last run checks that.
 github: export GOGC = 400
 github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
-github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with gh
+github: $(OPENAPI) $(WEBHOOKS) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, compare them with gh, and try GitHub's example webhooks
 	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; set GH to the path of GitHub's gh, or leave it unset"; exit 1; }
+	TUNDISH_GITHUB_WEBHOOKS="$(abspath $(WEBHOOKS))/api.github.com/index.json" \
+		$(TEST) -count=1 -run GitHubWebhook ./cmd/internal/recipes ./cmd/internal/webhooks ./internal/test/interop
 	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
 	TUNDISH_GH="$(GH)" $(TEST) -count=1 -short -skip TestGhPrChecks ./internal/test/githubtest ./cmd/internal/test/forgetest ./cmd/internal/builds/...
 	$(TEST) -count=1 -run '$(SIMULATIONS)' ./cmd/internal/builds/poller
@@ -50,6 +55,9 @@ github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for Git
 
 $(OPENAPI):
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts @octokit/openapi@24.0.0
+
+$(WEBHOOKS):
+	npm install --prefix $(PEERS)/webhooks --no-fund --no-audit --ignore-scripts @octokit/webhooks-examples@7.6.1
 
 # No registry has GitLab's description. It is doc/api/openapi/openapi_v2.yaml in GitLab's source.
 gitlab: $(GLAB) ## check the test server for GitLab and the poller against glab, and against the OpenAPI description in the file GITLAB_OPENAPI, if that is set

@@ -1,15 +1,14 @@
 package recipes
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -69,24 +68,17 @@ func TestEachRecipeSelectsAndPrintsItsSample(t *testing.T) {
 	}
 }
 
-// webhook is a line of the recorded webhooks.
+// webhook is an event with a payload that a test can edit.
 type webhook struct {
 	Event   string
 	Payload map[string]any
 }
 
-func recorded(t *testing.T) (list []webhook) {
+func decoded(t *testing.T, events []githubtest.Webhook) (list []webhook) {
 	t.Helper()
-	file, err := os.Open("../../../internal/test/interop/testdata/github-webhooks.ndjson")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		var w webhook
-		if err := json.Unmarshal(lines.Bytes(), &w); err != nil {
+	for _, event := range events {
+		w := webhook{Event: event.Event}
+		if err := json.Unmarshal(event.Payload, &w.Payload); err != nil {
 			t.Fatal(err)
 		}
 		list = append(list, w)
@@ -103,15 +95,16 @@ func encoded(t *testing.T, value any) []byte {
 	return text
 }
 
-// Of GitHub's real events none is a failure that counts. Those that would be one are
+// None of the events is a failure that counts. Those that would be one are
 // selected once their conclusion says so.
 // Rules: REC-2.1, REC-2.2
-func TestRealWebhooksAreSelectedOnlyWhenTheyFail(t *testing.T) {
+func TestGitHubWebhooksAreSelectedOnlyWhenTheyFail(t *testing.T) {
 	engine := jq.New()
 	ci, _ := Find("github-ci")
 	review, _ := Find("github-review")
 	selected := map[string]int{}
-	for _, w := range recorded(t) {
+	events, areReal := githubtest.Webhooks(t)
+	for _, w := range decoded(t, events) {
 		action, _ := w.Payload["action"].(string)
 		if text := try(t, engine, ci, encoded(t, w.Payload)); text != "" {
 			t.Errorf("%s %s is selected: %s", w.Event, action, text)
@@ -138,7 +131,12 @@ func TestRealWebhooksAreSelectedOnlyWhenTheyFail(t *testing.T) {
 			}
 		}
 	}
-	if got, want := fmt.Sprint(selected), "map[pull_request review_requested:1 pull_request_review submitted:3 pull_request_review_comment created:3]"; got != want {
+
+	want := "map[pull_request review_requested:1 pull_request_review submitted:1 pull_request_review_comment created:1]"
+	if areReal {
+		want = "map[pull_request review_requested:1 pull_request_review submitted:3 pull_request_review_comment created:3]"
+	}
+	if got := fmt.Sprint(selected); got != want {
 		t.Errorf("%s selects %s, want %s", review.Name, got, want)
 	}
 }

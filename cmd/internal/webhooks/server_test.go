@@ -1,7 +1,6 @@
 package webhooks
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/hex"
@@ -11,7 +10,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -26,6 +24,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -82,24 +81,19 @@ func (s *site) items(queue string) (all []app.ItemView) {
 	return all
 }
 
-// Each real event of GitHub becomes one item, however often it is sent.
+// Each event of GitHub becomes one item, however often it is sent.
 // Rules: HOOK-IN-1.1, HOOK-IN-2.3, HOOK-IN-4.1
-func TestEachRealWebhookBecomesOneItem(t *testing.T) {
-	file, err := os.Open("../../../internal/test/interop/testdata/github-webhooks.ndjson")
-	if err != nil {
-		t.Fatal(err)
+func TestEachGitHubWebhookBecomesOneItem(t *testing.T) {
+	events, areReal := githubtest.Webhooks(t)
+	minItems := 10
+	if areReal {
+		minItems = 300
 	}
-	defer file.Close()
+
 	s := newSite(t)
 	var keys []string
 	ids := map[string]string{}
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		var event struct{ Payload json.RawMessage }
-		if err := json.Unmarshal(lines.Bytes(), &event); err != nil {
-			t.Fatal(err)
-		}
+	for _, event := range events {
 		status, id := s.send(post("github", event.Payload))
 		if again, same := s.send(post("github", event.Payload)); status != http.StatusOK || again != status || same != id {
 			t.Fatalf("%d %q, and then %d %q", status, id, again, same)
@@ -114,7 +108,7 @@ func TestEachRealWebhookBecomesOneItem(t *testing.T) {
 		ids[string(event.Payload)] = id
 	}
 	items := s.items("github")
-	if len(items) != len(ids) || len(items) < 300 {
+	if len(items) != len(ids) || len(items) < minItems {
 		t.Fatalf("%d items for %d events", len(items), len(ids))
 	}
 	for i, item := range items {

@@ -6,15 +6,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// webhook is one event of the real input, decoded as far as the subscriptions
+// webhook is one event of GitHub, decoded as far as the subscriptions
 // of the test look into it.
 type webhook struct {
 	raw    []byte // the payload as the file has it
@@ -40,7 +40,7 @@ func (w webhook) failed() bool {
 	return slices.Contains([]conclusion{w.CheckRun, w.CheckSuite, w.WorkflowRun, w.WorkflowJob}, conclusion{"failure"})
 }
 
-// key is the one that the issue asks for; nil where no repository is named.
+// key names the repository, or is nil if the event has none.
 func (w webhook) key() *string {
 	if w.Repo == nil || w.Repo.FullName == "" {
 		return nil
@@ -51,17 +51,10 @@ func (w webhook) key() *string {
 
 func webhooks(t *testing.T) []webhook {
 	t.Helper()
-	text, err := os.ReadFile("testdata/github-webhooks.ndjson")
-	if err != nil {
-		t.Fatal(err)
-	}
+	events, areReal := githubtest.Webhooks(t)
 	var all []webhook
 	keys := 0
-	for line := range bytes.Lines(text) {
-		var event struct{ Payload json.RawMessage }
-		if err := json.Unmarshal(line, &event); err != nil {
-			t.Fatal(err)
-		}
+	for _, event := range events {
 		w := webhook{raw: event.Payload}
 		if err := json.Unmarshal(event.Payload, &w); err != nil {
 			t.Fatal(err)
@@ -71,7 +64,7 @@ func webhooks(t *testing.T) []webhook {
 		}
 		all = append(all, w)
 	}
-	if len(all) != 329 || keys != 280 {
+	if areReal && (len(all) != 329 || keys != 280) {
 		t.Fatalf("the file has %d events, %d of them about a repository", len(all), keys)
 	}
 	return all
@@ -134,7 +127,7 @@ func subscribeAll(s *site, b binary) {
 	s.ok(b, "subscribe", "failed", "--as", "fixer", "--queue", "github",
 		"--filter", `.payload | .check_run, .check_suite, .workflow_run, .workflow_job | .conclusion? == "failure"`)
 	s.ok(b, "subscribe", "digest", "--as", "lead", "--queue", "github", "--select", "latest", "--limit", "7",
-		"--filter", `.key == "github:octo-org/octo-repo"`,
+		"--filter", `.key == "github:octo-org/octo-repo" or .key == "github:me/app"`,
 		"--template", `"[\(.queue)#\(.id)] \(.payload.action // "event")"`)
 }
 
@@ -171,11 +164,11 @@ func publishLines(s *site, b binary, events []webhook) {
 	}
 }
 
-// TestRealWebhooksArriveWholeAndOnce publishes real events and pulls them through three
+// TestGitHubWebhooksArriveWholeAndOnce publishes events and pulls them through three
 // subscriptions: what goes in comes out (PUB-1), each expected item exactly once
 // (PULL-1, PULL-3, PULL-4), and never more than the budget (PULL-9).
 // Rules: PUB-1.1, PUB-1.2, PUB-1.3, PUB-1.4, PUB-3.5, PULL-9.2
-func TestRealWebhooksArriveWholeAndOnce(t *testing.T) {
+func TestGitHubWebhooksArriveWholeAndOnce(t *testing.T) {
 	short.Skip(t)
 	events := webhooks(t)
 	onEach(t, func(t *testing.T, b binary) {
@@ -225,7 +218,7 @@ func pulledOnce(t *testing.T, s *site, b binary, events []webhook) {
 		if w.failed() {
 			wantFailed[id] = compact(t, w.raw)
 		}
-		if key := w.key(); key != nil && *key == "github:octo-org/octo-repo" {
+		if key := w.key(); key != nil && (*key == "github:octo-org/octo-repo" || *key == "github:me/app") {
 			repo = append(repo, id)
 		}
 	}
