@@ -2,6 +2,7 @@ package edit
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"maps"
 	"regexp"
@@ -102,8 +103,17 @@ func (d *tomlText) valueAt(key []string) any {
 }
 
 func (d *tomlText) isEmpty(key []string) bool {
-	value := domain.JSON(d.valueAt(key))
+	value := d.jsonAt(key)
 	return value == "[]" || value == "{}"
+}
+
+// jsonAt returns the value of a key as JSON, or "" if it has something that JSON cannot express, such as inf.
+func (d *tomlText) jsonAt(key []string) string {
+	value := d.valueAt(key)
+	if _, err := json.Marshal(value); err != nil {
+		return ""
+	}
+	return domain.JSON(value)
 }
 
 func hasKeyPrefix(key, table []string) bool {
@@ -227,7 +237,7 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 		return nil, err
 	}
 
-	whole := (a.Table != nil || a.Single) && domain.JSON(d.valueAt(a.Key)) == a.Value()
+	whole := (a.Table != nil || a.Single) && d.jsonAt(a.Key) == a.Value()
 	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
 		p := d.parts[i]
 		isElement := a.Table == nil && !a.Single && p.element == a.Element

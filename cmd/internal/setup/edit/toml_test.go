@@ -15,6 +15,17 @@ func additions() []*Addition {
 	}
 }
 
+// tomlForms returns the ways in which a user may have written the tables that get the additions.
+func tomlForms() []string {
+	return []string{
+		"", "# a comment", "model = 'm' # mine", "[box]", "  [ 'box' ] # [x]\n\n[other]\na = 1", "[box]\nroots = [ ]",
+		"[box]\nroots = [ # first\n  '/a', # why\n  \"/b\",\n]", "box.net = true\n[other]", "box.roots = ['/a']",
+		"box = {}\nservers = { }", "box = { net = true }\nservers = { a = { command = 'a' } }", "box = {roots=['/a']}",
+		"[box.deep]\na = 1\n[servers.a]\ncommand = 'a'", "servers.a.command = 'a'", "[servers]\na = {}", "[servers]",
+		"text = '''\n[box]\nroots = []\n'''\n[[list]]\nat = 1979-05-27", "[profiles.p.box]\nroots = ['/a']",
+	}
+}
+
 // roundTrip adds to a text, lets a user edit it, and removes the additions.
 func roundTrip(t *testing.T, before string, user *strings.Replacer) string {
 	t.Helper()
@@ -39,13 +50,7 @@ func roundTrip(t *testing.T, before string, user *strings.Replacer) string {
 
 // Rules: SES-1.4, SES-16.3
 func TestTOMLKeepsItsBytes(t *testing.T) {
-	for _, text := range []string{
-		"", "# a comment", "model = 'm' # mine", "[box]", "  [ 'box' ] # [x]\n\n[other]\na = 1", "[box]\nroots = [ ]",
-		"[box]\nroots = [ # first\n  '/a', # why\n  \"/b\",\n]", "box.net = true\n[other]", "box.roots = ['/a']",
-		"box = {}\nservers = { }", "box = { net = true }\nservers = { a = { command = 'a' } }", "box = {roots=['/a']}",
-		"[box.deep]\na = 1\n[servers.a]\ncommand = 'a'", "servers.a.command = 'a'", "[servers]\na = {}", "[servers]",
-		"text = '''\n[box]\nroots = []\n'''\n[[list]]\nat = 1979-05-27", "[profiles.p.box]\nroots = ['/a']",
-	} {
+	for _, text := range tomlForms() {
 		for _, before := range []string{text, text + "\n", text + "\n\n", byteOrderMark + text, strings.ReplaceAll(text+"\n", "\n", "\r\n")} {
 			if got := roundTrip(t, before, strings.NewReplacer()); got != before {
 				t.Errorf("%q came back as %q", before, got)
