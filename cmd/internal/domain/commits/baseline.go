@@ -11,7 +11,7 @@ import (
 // the worktree.
 type Change struct {
 	Path         string
-	Old, New     Entry // in the commit, and in the later one if two are compared
+	Old, New     Entry // in the commit, and in the index or the later commit
 	IsStaged     bool  // the index differs from the commit
 	IsUnstaged   bool  // the folder differs from the index
 	IsUntracked  bool  // the index lacks it
@@ -22,6 +22,7 @@ type Change struct {
 	IsChecklist  bool
 	WasIgnored   bool // the job has moved an ignored file here, or an ignored folder above it
 	IsIgnored    bool // it is new, and was staged or committed although git now ignores it
+	WasTracked   bool // the job has moved a tracked file here, which outweighs those two
 }
 
 // IsNew reports whether the commit lacks the path.
@@ -97,12 +98,9 @@ func (b Baseline) isSpared(change Change) bool {
 // isHidden reports whether git was told to skip a file, or to ignore it at either end of the job.
 func (b Baseline) isHidden(change Change) bool {
 	_, isSkipped := b.skipped[change.Path]
-	return isSkipped || change.WasIgnored || change.IsIgnored || IsWithin(change.Path, b.ignored)
+	isIgnored := change.WasIgnored || change.IsIgnored || IsWithin(change.Path, b.ignored)
+	return isSkipped || isIgnored && !change.WasTracked
 }
-
-// MayNameSecret reports whether a new file can be taken for an ignored one with this base name that has vanished. Tools
-// such as pytest and uv put the excepted names into their caches, which jobs delete freely (WORK-8.7).
-func MayNameSecret(base string) bool { return base != ".gitignore" && base != "README.md" }
 
 // SetOf returns a set of files and folders for IsWithin.
 func SetOf(names []string) map[string]bool {

@@ -181,12 +181,3 @@ func TestFileThatWasIgnoredIsNeverStagedInTheRun(t *testing.T) {
 		}
 	}
 }
-
-// Rules: WORK-8.7
-func TestWhichNamesMayBelongToASecret(t *testing.T) {
-	for base, want := range map[string]bool{".env": true, "notes.md": true, ".gitignore": false, "README.md": false} {
-		if got := MayNameSecret(base); got != want {
-			t.Errorf("%q: got %t", base, got)
-		}
-	}
-}

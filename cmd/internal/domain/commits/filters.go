@@ -7,9 +7,9 @@ import (
 )
 
 // MayEncrypt reports whether a value of git's attribute filter may keep a file's content out of commits. LFS only stores
-// it elsewhere.
+// it elsewhere, and nbstripout only drops the outputs of notebooks.
 func MayEncrypt(filter string) bool {
-	return !slices.Contains([]string{"unspecified", "unset", "set", "", "lfs"}, filter)
+	return !slices.Contains([]string{"unspecified", "unset", "set", "", "lfs", "nbstripout"}, filter)
 }
 
 // MayLoseFilter reports whether some changes can have taken a file away from its filter, by moving it or by changing the

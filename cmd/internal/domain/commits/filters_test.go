@@ -8,7 +8,7 @@ import (
 
 // Rules: WORK-8.15
 func TestWhichFiltersMayEncrypt(t *testing.T) {
-	for filter, want := range map[string]bool{"git-crypt": true, "lfs": false, "unspecified": false, "unset": false, "set": false, "": false} {
+	for filter, want := range map[string]bool{"git-crypt": true, "lfs": false, "nbstripout": false, "unspecified": false, "unset": false, "set": false, "": false} {
 		if got := MayEncrypt(filter); got != want {
 			t.Errorf("%q: got %t", filter, got)
 		}

@@ -104,9 +104,10 @@ func (r *runner) checkBeforeJobs(ctx context.Context) error {
 }
 
 // checkAfterUndoing returns an error if an undone job has left the folder in a state in which no job could pass, such as
-// without a package that it has uninstalled (WORK-8.16). One failure could be a flaky test's.
+// without a package that it has uninstalled (WORK-8.16). One failure could be a flaky test's. The undone job itself may
+// always try again, because what it has left, such as a compiled test, may only need its work to be redone.
 func (j *committedJob) checkAfterUndoing(ctx context.Context) error {
-	if j.undoneJob == 0 {
+	if j.undoneJob == 0 || j.undoneJob == j.ID {
 		return nil
 	}
 

@@ -108,6 +108,7 @@ func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 	switch failure := outcome.failure; {
 	case err != nil:
 	case outcome.commit != "":
+		j.undoneJob = 0 // the check has just passed
 		result.commit, result.note = outcome.commit, j.noteOf(outcome, result.note)
 	case failure != nil:
 		j.repair = commits.RepairRequest(failure.step, failure.state, failure.output)
@@ -116,7 +117,7 @@ func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 		result = result.stoppedBy(context.Cause(ctx))
 	default:
 		result.fault = commits.ChangedNothing
-		result.state = "nothing was changed"
+		result.state = strings.TrimSpace("nothing was changed " + j.noteLeftOut(outcome.work))
 		result.lastLines = cmp.Or(result.note, result.lastLines)
 	}
 	return result, j.explainLeftovers(err)
@@ -222,18 +223,30 @@ func (j *committedJob) noteDropped(commit string) {
 // noteOf returns the note of a job that has a commit, and warns of what the user may not expect in that. words are the
 // agent's.
 func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
-	if exposed := outcome.work.Exposed; len(exposed) > 0 && !slices.Equal(exposed, j.notedExposed) {
-		j.notedExposed = exposed
-		j.Note("these files stay out of this run's commits, because they are or were ignored: %s", listOf(exposed))
-	}
-
 	note := "commit " + commits.Short(outcome.commit)
 	if large := j.worktree.LargeFiles(outcome.work); len(large) > 0 {
 		warning := fmt.Sprintf("adds %s over %d MB: %s", humanize.Count(int64(len(large)), "file"), commits.LargeFileBytes/1_000_000, listOf(large))
 		j.Note("job %d %s", j.ID, warning)
 		note += " " + domain.Truncate(warning, excerptBytes)
 	}
+	if warning := j.noteLeftOut(outcome.work); warning != "" {
+		note += " " + warning
+	}
 	return strings.TrimSpace(note + "\n" + words)
+}
+
+// noteLeftOut warns of the files that stay out of git although the job may need them, unless an earlier job has named
+// them (WORK-8.19). It returns words for the job's result, or "".
+func (j *committedJob) noteLeftOut(work worktree.Work) string {
+	known := commits.SetOf(j.leftOut)
+	names := slices.DeleteFunc(slices.Clone(work.Exposed), func(name string) bool { return known[name] })
+	if len(names) == 0 {
+		return ""
+	}
+
+	j.leftOut = append(j.leftOut, names...)
+	j.Note("these files stay out of this run's commits, because they are or were ignored: %s", listOf(names))
+	return "(left out as ignored: " + domain.Truncate(listOf(names), excerptBytes) + ")"
 }
 
 // setAside undoes the job's last try, and says where everything is. branch is empty if that has changed nothing.

@@ -68,6 +68,9 @@ func (r *runner) noteResults(allDone int64) {
 	if r.Commits && r.tries.Done > 0 {
 		r.Note("to review the commits, run git log -p %s", shell.Quote(commits.Short(r.worktree.FirstCommit)+".."+r.worktree.Branch()))
 	}
+	if len(r.leftOut) > 0 {
+		r.Note("check whether the commits need these files, which were left out as ignored: %s", listOf(r.leftOut))
+	}
 	for _, line := range r.deaths.lines {
 		r.Note("%s", line)
 	}

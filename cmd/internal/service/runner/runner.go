@@ -88,7 +88,7 @@ type runner struct {
 	tasksAtStart []tasks.Task   // the file may have changed since
 	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
-	notedExposed []string // the files of which the user knows that they stay out of git
+	leftOut      []string // the files of which the user knows that they stay out of git
 	undoneJob    int64    // the last job that was undone since the check has passed; 0 for none
 	pauseMessage int64    // the id of the message about the present pause; 0 for none
 

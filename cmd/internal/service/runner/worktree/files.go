@@ -75,6 +75,11 @@ func (w *Worktree) originOf(name string, known knownFiles) string {
 	return ""
 }
 
+// uneditedOriginOf is like originOf, but it never takes a new file for a deleted one whose identity that has inherited.
+func (w *Worktree) uneditedOriginOf(name string, known knownFiles) string {
+	return w.originOf(name, knownFiles{byStamp: known.byStamp})
+}
+
 // missingAmong returns the known files and folders that have left their places.
 func (w *Worktree) missingAmong(files []knownFile) (names []string) {
 	for _, file := range files {

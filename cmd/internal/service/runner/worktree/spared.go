@@ -60,7 +60,11 @@ func (w *Worktree) nameOf(fullPath string) string {
 func (w *Worktree) markSpared(ctx context.Context, changes []commits.Change) error {
 	w.markUsers(changes)
 	w.markMoved(changes)
-	return w.markIgnored(ctx, changes)
+	if err := w.markIgnored(ctx, changes); err != nil {
+		return err
+	}
+	w.markTracked(changes)
+	return nil
 }
 
 // markUsers sets IsUsers and IsChecklist. It also compares the files themselves, because an output has no name, a job may
@@ -87,7 +91,7 @@ func (w *Worktree) markUsers(changes []commits.Change) {
 }
 
 // markMoved sets WasIgnored. An edit often replaces a file, so a new one with the name of an ignored file that has
-// vanished is taken for that.
+// vanished is taken for that, unless the name is common.
 func (w *Worktree) markMoved(changes []commits.Change) {
 	wasIgnored, hasVanished := map[string]bool{".": false}, map[string]bool{}
 	isFile := func(name string) bool { return !strings.HasSuffix(name, "/") }
@@ -95,17 +99,25 @@ func (w *Worktree) markMoved(changes []commits.Change) {
 	for i, change := range changes {
 		base := path.Base(change.Path)
 		if _, isKnown := hasVanished[base]; !isKnown {
-			hasVanished[base] = commits.MayNameSecret(base) && slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), isFile)
+			hasVanished[base] = !w.isCommonName(base) && slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), isFile)
 		}
 		changes[i].WasIgnored = w.wasIgnored(change.Path, wasIgnored) || change.IsNew() && hasVanished[base]
 	}
+}
+
+func (w *Worktree) isCommonName(base string) bool {
+	return commits.IsCommonName(base, len(w.tracked.byBase[base]) > 0)
 }
 
 // wasIgnored reports whether a file, or a folder above it, was ignored under any name when the job began. known has the
 // earlier answers.
 func (w *Worktree) wasIgnored(name string, known map[string]bool) bool {
 	if _, isKnown := known[name]; !isKnown {
-		known[name] = w.originOf(name, w.ignored) != "" || w.wasIgnored(path.Dir(name), known)
+		originOf := w.originOf
+		if w.isCommonName(path.Base(name)) {
+			originOf = w.uneditedOriginOf
+		}
+		known[name] = originOf(name, w.ignored) != "" || w.wasIgnored(path.Dir(name), known)
 	}
 	return known[name]
 }
@@ -141,7 +153,7 @@ func (w *Worktree) markIgnored(ctx context.Context, changes []commits.Change) er
 // unstaged.
 func (w *Worktree) withIgnored(names []string) []string {
 	for name, isIgnored := range w.isIgnored {
-		if isIgnored {
+		if isIgnored && !w.wasTracked[name] {
 			names = append(names, name)
 		}
 	}

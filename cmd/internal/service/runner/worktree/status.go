@@ -25,6 +25,7 @@ func (w *Worktree) status(ctx context.Context) (commits.Status, error) {
 		return status, err
 	}
 	status.IsMerging = status.IsMerging || isUnfinished
+	status.Changes = append(status.Changes, w.unstagedMoves(status)...)
 	status.Skipped = w.digestsOf(w.skipped)
 
 	w.ignoredNow = commits.SetOf(status.Ignored)
@@ -63,6 +64,7 @@ func parseTrackedChange(record string) commits.Change {
 	return commits.Change{
 		Path:         fields[7],
 		Old:          entryOf(fields[2], fields[5]),
+		New:          entryOf(fields[3], fields[6]),
 		IsStaged:     inIndex != '.' || inFolder == 'A', // the latter follows git add -N
 		IsUnstaged:   inFolder != '.',
 		IsDeleted:    fields[4] == absentMode,

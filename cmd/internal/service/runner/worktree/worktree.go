@@ -54,6 +54,7 @@ type Worktree struct {
 	skipped      []string   // the files that git was told to skip
 	ignored      knownFiles // those that it was told to ignore
 	filtered     knownFiles // those that it may encrypt
+	tracked      knownFiles // those that it tracks and does not skip
 	stagedByUser []commits.Change
 	checklist    heldFile
 	trialIndex   string // empty until a message is tried
@@ -64,6 +65,7 @@ type Worktree struct {
 	edited     []string         // the spared files that differed from it
 	ignoredNow map[string]bool  // untracked files and folders
 	isIgnored  map[string]bool  // for each new file that was seen since the program last ran
+	wasTracked map[string]bool  // the paths to which the job has moved tracked files
 }
 
 // ObstacleError says why the runner leaves the folder as it is.
@@ -202,6 +204,8 @@ func (w *Worktree) Begin(ctx context.Context) error {
 		return err
 	}
 	w.skipped = skipped
+	w.tracked = knownFiles{}
+	w.wasTracked = map[string]bool{}
 	status, err := w.status(ctx)
 	if err != nil {
 		return err
@@ -216,6 +220,7 @@ func (w *Worktree) Begin(ctx context.Context) error {
 	w.baseline = w.baseline.Next(status)
 	w.ignored = w.identify(slices.Concat(status.Ignored, w.baseline.Exposed(status)))
 	w.filtered = w.identify(slices.Collect(maps.Keys(status.Filters)))
+	w.tracked = w.identify(shown)
 	w.holdChecklist()
 	w.trialIndex = ""
 

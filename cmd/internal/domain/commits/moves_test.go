@@ -1,0 +1,63 @@
+package commits
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// Rules: WORK-8.19
+func TestNamesOfSecretsAreNeverCommon(t *testing.T) {
+	for base, want := range map[string]struct{ alone, ifTracked bool }{
+		".gitignore":   {alone: true, ifTracked: true},
+		"README.md":    {alone: true, ifTracked: true},
+		"index.js":     {alone: true, ifTracked: true},
+		"cart.js":      {ifTracked: true},
+		".npmrc":       {},
+		"id_rsa":       {},
+		"Settings.py":  {},
+		"database.yml": {},
+	} {
+		alone, ifTracked := IsCommonName(base, false), IsCommonName(base, true)
+		if alone != want.alone || ifTracked != want.ifTracked {
+			t.Errorf("%s is common: %v, and if it is tracked: %v", base, alone, ifTracked)
+		}
+	}
+}
+
+// Rules: WORK-8.18
+func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
+	type facts struct {
+		from, to, other Change
+		ignored         string // when the job began
+	}
+	move := facts{
+		from: Change{Path: "old/a.log", Old: Entry{Object: "same"}, IsDeleted: true},
+		to:   Change{Path: "new/a.log", New: Entry{Object: "same"}, IsStaged: true, IsIgnored: true},
+	}
+	isMoved := func(f facts) bool {
+		baseline := Baseline{}.Next(Status{Ignored: []string{f.ignored}})
+		return slices.Contains(baseline.StagedMoves([]Change{f.from, f.to, f.other}), f.to.Path)
+	}
+
+	check := table.Of(t, move, isMoved)
+	check("it has the name and the content", true, nil)
+	check("it was renamed", true, func(f *facts) { f.to.Path = "b.log" })
+	check("it is a copy", false, func(f *facts) { f.from.IsDeleted = false })
+	check("it is not staged", false, func(f *facts) { f.to.IsStaged = false })
+	check("it was deleted again", false, func(f *facts) { f.to.IsDeleted = true })
+	check("its folder was ignored", true, func(f *facts) { f.ignored = "new/" })
+	check("an ignored file had its path", false, func(f *facts) { f.ignored = "new/a.log" })
+	check("it has a rival", false, func(f *facts) { f.other = f.to; f.other.Path = "other/a.log" })
+	check("it has kept the name of a secret", true, func(f *facts) { f.from.Path, f.to.Path = "old/.env", "new/.env" })
+	check("it has got such a name", false, func(f *facts) { f.to.Path = ".env" })
+
+	move.to.New.Object = "edited"
+	check = table.Of(t, move, isMoved)
+	check("it was edited", true, nil)
+	check("it was renamed too", false, func(f *facts) { f.to.Path = "b.log" })
+	check("it may be an older ignored file", false, func(f *facts) { f.ignored = "new/" })
+	check("it may be a moved ignored file", false, func(f *facts) { f.to.WasIgnored = true })
+	check("it may be a secret", false, func(f *facts) { f.from.Path, f.to.Path = "old/.env", "new/.env" })
+}
