@@ -48,6 +48,7 @@ func ClaudeCode() Host {
 			{pattern: `([\w -]+ limit reached.* resets.*)`, place: atEitherEnd},
 		},
 		readEvidence:       readClaudeEvidence,
+		classifyLine:       classifyClaudeLine,
 		watchConversations: watchClaudeConversations,
 		stateVariable:      claudeStateVariable,
 	}

@@ -107,3 +107,22 @@ func (t *claudeTree) add(entry claudeEntry, hasText bool) {
 	t.IsKept = t.IsKept || descends && (isMessage || entry.endsTurn())
 	t.IsAnswered = descends && entry.Type == "assistant" && entry.Message.Model != claudeOwnModel
 }
+
+// classifyClaudeLine implements Host.classifyLine.
+func classifyClaudeLine(line []byte) lineKind {
+	var entry struct {
+		Type, UUID string
+		ParentUUID json.RawMessage // null for the root
+	}
+	_ = json.Unmarshal(line, &entry) // a line of another format leaves it empty
+
+	isMessage := slices.Contains([]string{"user", "assistant", "attachment", "system"}, entry.Type)
+	isInTree := entry.UUID != "" && entry.ParentUUID != nil
+	switch {
+	case isMessage && isInTree:
+		return messageLine
+	case entry.Type != "" && !isMessage && !isInTree:
+		return metadataLine
+	}
+	return unknownLine
+}

@@ -48,6 +48,7 @@ func Codex() Host {
 		dialect:            dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
 		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`, log: logFormat{banner: `^OpenAI Codex v\d`, speech: "codex", footer: "tokens used"}}},
 		readEvidence:       readCodexEvidence,
+		classifyLine:       classifyCodexLine,
 		watchConversations: watchCodexConversations,
 		stateVariable:      codexStateVariable,
 	}

@@ -24,9 +24,9 @@ type codexEntry struct {
 	}
 }
 
-// isAnswer reports whether the entry is output of the agent's model.
+// isAnswer reports whether the agent's model has spoken or called a tool. Reasoning alone has no effect yet.
 func (e codexEntry) isAnswer() bool {
-	isOutput := e.Payload.Role == "assistant" || e.Payload.Type == "reasoning" || strings.HasSuffix(e.Payload.Type, "_call")
+	isOutput := e.Payload.Role == "assistant" || strings.HasSuffix(e.Payload.Type, "_call")
 	return e.Type == "response_item" && isOutput && !e.Metadata.IsSummary
 }
 
@@ -56,4 +56,18 @@ func readCodexEvidence(lines transcriptLines) (evidence receipts.Evidence) {
 		}
 	}
 	return evidence
+}
+
+// classifyCodexLine implements Host.classifyLine.
+func classifyCodexLine(line []byte) lineKind {
+	var entry codexEntry
+	_ = json.Unmarshal(line, &entry) // a line of another format leaves it empty
+
+	switch {
+	case entry.Type == "response_item" && entry.Payload.Type != "":
+		return messageLine
+	case entry.Type != "" && entry.Type != "response_item" && entry.Payload.Role == "":
+		return metadataLine
+	}
+	return unknownLine
 }

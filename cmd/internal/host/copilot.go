@@ -22,5 +22,6 @@ func Copilot() Host {
 			PromptsBeginTurns: true, Transcript: copilotTranscript,
 		},
 		readEvidence: readCopilotEvidence,
+		classifyLine: classifyCopilotLine,
 	}
 }

@@ -3,6 +3,7 @@ package host
 import (
 	"encoding/json"
 	"path/filepath"
+	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 )
@@ -53,4 +54,19 @@ func readCopilotEvidence(lines transcriptLines) (evidence receipts.Evidence) {
 		}
 	}
 	return evidence
+}
+
+// classifyCopilotLine implements Host.classifyLine.
+func classifyCopilotLine(line []byte) lineKind {
+	var entry struct{ Type string }
+	_ = json.Unmarshal(line, &entry) // a line of another format leaves it empty
+
+	if entry.Type == "user.message" || entry.Type == "assistant.message" {
+		return messageLine
+	}
+	switch subject, _, _ := strings.Cut(entry.Type, "."); subject {
+	case "session", "hook", "system", "abort":
+		return metadataLine
+	}
+	return unknownLine
 }

@@ -17,6 +17,7 @@ func Gemini() Host {
 			PromptsBeginTurns: true, RollsBackTurns: true,
 		},
 		readEvidence: readGeminiEvidence,
+		classifyLine: classifyGeminiLine,
 		dialect:      dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
 		errorFormats: []errorFormat{
 			{pattern: `\[API Error: (.*)`, isOfAPI: true, place: anywhere},

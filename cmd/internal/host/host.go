@@ -59,6 +59,8 @@ type Host struct {
 	// readEvidence says what the lines of a transcript show about a text, for [Host.Examine]. It is nil if the host
 	// gives no receipts.
 	readEvidence func(transcriptLines) receipts.Evidence
+	// classifyLine says whether readEvidence understands a line. A host has both or neither.
+	classifyLine func(line []byte) lineKind
 	// watchConversations is called before a headless run. It is nil if the host's conversation cannot be found.
 	watchConversations func(HeadlessRun) conversationFinder
 	stateVariable      string // moves the folder that has those conversations

@@ -2,6 +2,7 @@ package host
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"iter"
@@ -48,12 +49,54 @@ func (h Host) Examine(printed receipts.Printing) receipts.Evidence {
 	evidence.End = mail.offset
 	evidence.IsWhole = info.Size()-printed.Offset <= mailSearchBytes && mail.err == nil
 
-	isMissing := evidence.IsWhole && !evidence.IsFound
+	isUnderstood := evidence.IsKept || evidence.IsRolledBack || evidence.IsSummarized
+	evidence.HasUnknownFormat = !isUnderstood && h.recognizesNoMessage(file, printed.GreetingAt)
+
+	isMissing := evidence.IsWhole && !evidence.IsFound && !evidence.HasUnknownFormat
 	if isMissing && printed.GreetingAt != receipts.NoGreeting {
 		greeting := search{file: file, offset: printed.GreetingAt, limit: greetingSearchBytes, hasText: receipts.FingerprintOf(greetingWords).Matcher()}
 		evidence.IsAbsent = greeting.isFound()
 	}
 	return evidence
+}
+
+// lineKind is what a line says about the format of its transcript.
+type lineKind uint8
+
+const (
+	unknownLine  lineKind = iota
+	metadataLine          // it proves nothing, because a new transcript may have only such lines
+	messageLine           // it is a part of the conversation, in the known format
+)
+
+// HasUnknownFormat reports whether a session's transcript is in a format that tundish cannot read (RCPT-6.3). That is false
+// for one that is missing, empty or has only metadata. greetingAt is as in [receipts.Printing].
+func (h Host) HasUnknownFormat(transcript string, greetingAt int64) bool {
+	file, _ := openTranscript(transcript)
+	if file == nil {
+		return false
+	}
+	defer file.Close()
+	return h.GivesReceipts() && h.recognizesNoMessage(file, greetingAt)
+}
+
+// recognizesNoMessage does the work of HasUnknownFormat. It begins at the greeting, because an older version of the host may
+// have written what precedes that.
+func (h Host) recognizesNoMessage(file *os.File, greetingAt int64) bool {
+	sample := search{file: file, offset: max(greetingAt, 0), limit: greetingSearchBytes, hasText: func([]byte) bool { return false }}
+	hasUnknownLine := false
+	for line := range sample.lines {
+		kind := h.classifyLine(line)
+		if kind == messageLine {
+			return false
+		}
+
+		isComplete := bytes.HasSuffix(line, []byte("\n")) && len(bytes.TrimSpace(line)) > 0
+		if kind == unknownLine && isComplete {
+			hasUnknownLine = true
+		}
+	}
+	return hasUnknownLine
 }
 
 // search reads the lines of a transcript from an offset on. It knows no format.

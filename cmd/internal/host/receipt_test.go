@@ -14,7 +14,7 @@ import (
 // The recordings in cmd/internal/session/testdata/receipts test each host's format.
 
 const (
-	greetingLine = `{"text":"You are app.claude in tundish, the mail between agents. Mail reaches you by itself."}` + "\n"
+	greetingLine = `{"type":"attachment","uuid":"greeting","parentUuid":null,"text":"You are app.claude in tundish, the mail between agents. Mail reaches you by itself."}` + "\n"
 	printedMail  = "Mail from the tundish inbox of app.claude.\n" + `{"build":"<web> & café","number":17}` + "\n"
 )
 
@@ -97,6 +97,65 @@ func TestALoadedThreadOfCodexIsASideThreadOnlyIfItsTranscriptSaysSo(t *testing.T
 		writeFile(t, sessions+"2027/01/01/rollout-2027-01-01T23-59-59-"+thread+".jsonl", `{"payload":{"thread_source":"`+source+`"}}`+"\n")
 		if got := codexIsSideThread(trace, thread, opened); got != want {
 			t.Errorf("with the source %q, it is one: %v", source, got)
+		}
+	}
+}
+
+// examineLines examines a transcript in which MAIL stands for printedMail as a JSON string.
+func examineLines(t *testing.T, agentHost Host, lines ...string) receipts.Evidence {
+	t.Helper()
+	text := strings.ReplaceAll(strings.Join(lines, "\n")+"\n", "MAIL", domain.JSON(printedMail))
+	transcript := writeFile(t, filepath.Join(t.TempDir(), "transcript"), text)
+	return agentHost.Examine(receipts.Printing{Fingerprint: receipts.FingerprintOf(printedMail), Transcript: transcript})
+}
+
+// Rules: RCPT-7.1
+func TestARewindOfGeminiRemovesMailUnlessItNamesALaterMessage(t *testing.T) {
+	const earlier, mail, later = `{"id":"earlier","type":"user"}`, `{"id":"mail","type":"user","content":MAIL}`, `{"id":"later","type":"user"}`
+	for target, isKept := range map[string]bool{"before the search": false, "earlier": false, "mail": false, "later": true} {
+		e := examineLines(t, Gemini(), earlier, mail, earlier, later, `{"$rewindTo":"`+target+`"}`)
+		if e.IsKept != isKept || e.IsRolledBack {
+			t.Errorf("after a rewind to %q, the evidence is %+v", target, e)
+		}
+	}
+
+	if e := examineLines(t, Gemini(), mail, `{"id":"answer","type":"gemini"}`, `{"$rewindTo":"mail"}`); !e.IsRolledBack {
+		t.Errorf("after an answer, the evidence is %+v", e)
+	}
+}
+
+// Rules: RCPT-1.3
+func TestReasoningOfCodexIsNoAnswer(t *testing.T) {
+	for kind, isAnswer := range map[string]bool{"reasoning": false, "function_call": true} {
+		e := examineLines(t, Codex(), `{"type":"response_item","text":MAIL}`, `{"type":"response_item","payload":{"type":"`+kind+`"}}`)
+		if e.IsAnswered != isAnswer {
+			t.Errorf("after %s, the evidence is %+v", kind, e)
+		}
+	}
+}
+
+// Rules: RCPT-6.3
+func TestAFormatIsUnknownIfNoEntryIsAMessage(t *testing.T) {
+	for _, c := range []struct {
+		host                    Host
+		metadata, message, word string
+	}{
+		{ClaudeCode(), `{"type":"queue-operation"}`, `{"type":"user","uuid":"a","parentUuid":null}`, "parentUuid"},
+		{Codex(), `{"type":"session_meta"}`, `{"type":"response_item","payload":{"type":"message","role":"user"}}`, "response_item"},
+		{Gemini(), `{"startTime":"2027"}`, `{"id":"a","type":"user"}`, "user"},
+		{Copilot(), `{"type":"session.start"}`, `{"type":"user.message"}`, "message"},
+	} {
+		renamed := strings.ReplaceAll(c.message, c.word, "renamed")
+		for text, want := range map[string]bool{
+			"":                            false,
+			c.metadata:                    false,
+			renamed + "\n" + c.message:    false,
+			c.metadata + "\n" + renamed:   true,
+			`{"entry":` + c.message + "}": true,
+		} {
+			if got := examineLines(t, c.host, text).HasUnknownFormat; got != want {
+				t.Errorf("in %s, the format of %q is unknown: %v", c.host.Title, text, got)
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -37,6 +38,20 @@ func (r *Registry) ReturnLostMail(ctx context.Context, in *app.Inbox, now time.T
 			r.forget(ctx, owner, due.Where(func(one receipts.Delivery) bool { return len(one.Items) > 0 && len(storedOf(ctx, in, one.Items)) == 0 }))
 		}
 	}
+}
+
+// ForgetSkippedMail makes the sessions of this machine forget the saved mail that a seek has passed (RCPT-4.8).
+func (r *Registry) ForgetSkippedMail(ctx context.Context, request app.Seek, done app.Sought) error {
+	seek := receipts.Seek{Subscription: request.Subscription, Subscriber: request.Subscriber, IsShared: done.Shared, Position: done.Position}
+	afterSeek := func(mail receipts.Mail) receipts.Mail { return mail.AfterSeek(seek) }
+
+	var errs []error
+	for _, owner := range r.Records.ConversationsWithSavedMail("") {
+		if mail := r.Records.SavedMail(owner); !slices.Equal(mail.Items(), afterSeek(mail).Items()) {
+			errs = append(errs, r.Records.EditSavedMail(ctx, owner, afterSeek))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // updateInbox makes the items of a conversation's lost deliveries unread, and those that were wrongly taken for lost read

@@ -479,6 +479,41 @@ func TestATurnThatRunsInTheBackgroundKeepsItsMail(t *testing.T) {
 	d.lacks(second.fire("SessionStart")+second.typed(), "letter")
 	d.hasUnread("app.codex", 0)
 
-	d.appendTo(first.hook.Input.Transcript, `{"payload":{"type":"turn_aborted"}}`)
+	d.appendTo(first.hook.Input.Transcript, `{"type":"event_msg","payload":{"type":"turn_aborted"}}`)
 	d.hasUnread("app.codex", 1)
+}
+
+// Rules: RCPT-3.4
+func TestAWakeUpBehindADialogIsNotLost(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	c.say()
+	c.status(`{"status":"waiting","waitingFor":"dialog open"}`)
+	d.send("app.claude", "letter")
+	d.has(c.woken(), "letter")
+
+	d.clock.sleep(time.Minute)
+	d.hasUnread("app.claude", 0)
+
+	c.status(`{"status":"idle"}`)
+	d.hasUnread("app.claude", 1)
+}
+
+// Rules: RCPT-4.8
+func TestALaterLossDoesNotUndoASeek(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	d.send("app.claude", "letter")
+	c.log("attachment", c.begin())
+	c.log("user", "interrupted")
+
+	saved := d.Records.SavedMail(c.record())[0]
+	request := app.Seek{Subscription: saved.Subscriptions[0], Subscriber: "app.claude", To: inbox.Place{New: true}}
+	done, err := d.inbox.Seek(t.Context(), request)
+	d.must(err)
+	d.must(d.ForgetSkippedMail(t.Context(), request, done))
+
+	if printed := c.clear() + c.say(); strings.Contains(printed, "letter") {
+		t.Errorf("the skipped mail has returned: %s", printed)
+	}
 }

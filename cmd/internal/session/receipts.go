@@ -108,8 +108,9 @@ func (r *Registry) settleIfChanged(ctx context.Context, in *app.Inbox, s *Record
 }
 
 // mayBeAtWork reports whether only the hooks of an open session can judge its mail. An unattended run is never at rest.
+// Neither is a host that shows a dialog, because it submits a pending wake-up when that closes (RCPT-3.4).
 func (r *Registry) mayBeAtWork(s *Record) bool {
-	return s.Headless || r.traces.Activity(s).InTurn || r.traces.GoesOnAfterStop(s)
+	return s.Headless || r.traces.Activity(s).InTurn || r.traces.IsOccupiedAfterStop(s)
 }
 
 // takeReceipts settles the saved mail in a hook, and notes in d what that hook must do about it.

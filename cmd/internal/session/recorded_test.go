@@ -276,6 +276,11 @@ func TestAChangedFormatRepeatsNoMailWithoutEnd(t *testing.T) {
 					t.Errorf("in an ordinary turn, the outcome is %q", p.outcome)
 				}
 
+				isAnswered := strings.HasSuffix(situation, "esc-in-first-tool-then-clear")
+				if isAnswered && change != "mail is not logged" && p.count("again") > 0 {
+					t.Errorf("answered mail has come again: %q", p.outcome)
+				}
+
 				p.outcome = nil
 				p.goOn(1)
 				p.is(strings.Join(p.outcome, ", "), "")

@@ -93,6 +93,10 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 			return err
 		}
 
+		if err := env.Sessions().ForgetSkippedMail(ctx, request, done); err != nil {
+			env.Note("skipped items may return if an agent has not answered its last mail: %v", err)
+		}
+
 		printSeekResult(env, request, done)
 		env.Notes(service.SeekNotes(ctx, in, request, done, other))
 		return nil

@@ -165,6 +165,31 @@ func (d Delivery) withCountsOf(earlier Mail) Mail {
 	return Mail{again, d}
 }
 
+// Seek describes a position that the user has set.
+type Seek struct {
+	Subscription, Subscriber string
+	IsShared                 bool // all subscribers have that position
+	Position                 int64
+}
+
+// AfterSeek forgets the items up to a new position, so that their loss cannot move it back (RCPT-4.8). Jobs keep their
+// leases, and the agent may still be working on received mail, so both stay.
+func (mail Mail) AfterSeek(s Seek) (rest Mail) {
+	for _, d := range mail {
+		hasPosition := slices.Equal(d.Subscriptions, []string{s.Subscription}) && (s.IsShared || d.Subscriber == s.Subscriber)
+		if !hasPosition || d.IsAboutJobs || !d.isOpen() {
+			rest = append(rest, d)
+			continue
+		}
+
+		d.Items = slices.DeleteFunc(slices.Clone(d.Items), func(id int64) bool { return id <= s.Position })
+		if len(d.Items) > 0 {
+			rest = append(rest, d)
+		}
+	}
+	return rest
+}
+
 // maxReceived is how many received deliveries stay saved, in case their turn fails or was off the screen.
 const maxReceived = inbox.MaxWakes
 

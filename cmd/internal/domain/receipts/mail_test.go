@@ -217,3 +217,24 @@ func TestNoWitnessMakesMailRepeatWithoutEnd(t *testing.T) {
 		}
 	}
 }
+
+// Rules: RCPT-4.8
+func TestASeekForgetsTheItemsThatItPasses(t *testing.T) {
+	type facts struct {
+		saved Delivery
+		seek  Seek
+	}
+	passed := facts{
+		saved: Delivery{Content: Content{Items: []int64{3, 4}, Subscriptions: []string{"news"}, Subscriber: "a"}},
+		seek:  Seek{Subscription: "news", Subscriber: "a", Position: 4},
+	}
+
+	check := table.Of(t, passed, func(f facts) int { return len(Mail{f.saved}.AfterSeek(f.seek).Items()) })
+	check("it passes both", 0, nil)
+	check("it passes one", 1, func(f *facts) { f.seek.Position = 3 })
+	check("it moves another subscription", 2, func(f *facts) { f.seek.Subscription = "other" })
+	check("it moves another subscriber", 2, func(f *facts) { f.seek.Subscriber = "b" })
+	check("that one shares the position", 0, func(f *facts) { f.seek.Subscriber, f.seek.IsShared = "b", true })
+	check("they are jobs", 2, func(f *facts) { f.saved.IsAboutJobs = true })
+	check("they were received", 2, func(f *facts) { f.saved.IsReceived = true })
+}

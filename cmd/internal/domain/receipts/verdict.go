@@ -28,6 +28,7 @@ func verdictFor(t trace, c course) verdict {
 		absent:     {wait, wait, wait, dropped, interrupted, interrupted, noTurn, noTurn},
 		lacking:    {wait, received, received, received, interrupted, interrupted, wait, noTurnQuiet},
 		unreadable: {wait, received, received, mention, wait, mention, wait, mention},
+		foreign:    {wait, received, received, received, wait, mention, wait, mention},
 	}[t][c]
 }
 

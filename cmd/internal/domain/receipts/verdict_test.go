@@ -64,7 +64,7 @@ const (
 )
 
 // Each cell is reached from real facts, so a row or a column that no facts select fails too.
-// Rules: RCPT-1.3, RCPT-2.1, RCPT-3.1, RCPT-3.4, RCPT-3.6, RCPT-7.1
+// Rules: RCPT-1.3, RCPT-2.1, RCPT-3.1, RCPT-3.4, RCPT-3.6, RCPT-6.3, RCPT-7.1
 func TestEachCellOfTheRule(t *testing.T) {
 	columns := [courses]func(*hearing){
 		running:    func(h *hearing) { h.inOwnTurn(AtPrompt) },
@@ -87,6 +87,7 @@ func TestEachCellOfTheRule(t *testing.T) {
 		absent:     {func(e *Evidence) { e.IsAbsent = true }, [courses]string{open, open, open, wakes, lost, lost, wakes, wakes}},
 		lacking:    {func(*Evidence) {}, [courses]string{open, has, has, has, lost, lost, open, lost}},
 		unreadable: {func(e *Evidence) { e.IsWhole = false }, [courses]string{open, has, has, named, open, named, open, named}},
+		foreign:    {func(e *Evidence) { e.HasUnknownFormat = true }, [courses]string{open, has, has, has, open, named, open, named}},
 	}
 
 	for row, r := range rows {

@@ -50,7 +50,8 @@ func (m Moment) followsAnswer() bool { return m.Occasion == InTurn || m.Occasion
 
 // Evidence is what a transcript says about a delivery. The zero value stands for one that cannot be read.
 type Evidence struct {
-	ChangedAt time.Time
+	ChangedAt        time.Time
+	HasUnknownFormat bool // it has entries, but none is recognized as a message
 
 	// These need no knowledge of the format.
 	IsFound  bool  // some line has the text
@@ -105,6 +106,7 @@ const (
 	absent                  // the search for it has failed, although that for the greeting has not (RCPT-2.2)
 	lacking                 // the present conversation does not seem to have it, by a search that has reached the end
 	unreadable              // the transcript is missing, shorter than before, or too long to search
+	foreign                 // the transcript has an unknown format
 	traces
 )
 
@@ -194,6 +196,8 @@ func (d Delivery) traceAt(m Moment, e Evidence) trace {
 	switch {
 	case e.IsAnswered, isCopied:
 		return answered
+	case e.HasUnknownFormat:
+		return foreign
 	case e.IsRolledBack:
 		return rolledBack
 	case e.IsSummarized && !e.WasInterrupted:

@@ -66,12 +66,20 @@ func (t *Traces) ownActivity(agentHost host.Host, s *session.Session) session.Ac
 // runs when another hook refuses that end, or when Claude Code takes up a prompt that was typed ahead. It
 // is also true for a moment after each turn (SEE-4.16).
 func (t *Traces) GoesOnAfterStop(s *session.Session) bool {
+	activity := t.activityAfterStop(s)
+	return activity.InTurn && activity.Dialog.Kind == ""
+}
+
+// IsOccupiedAfterStop is like GoesOnAfterStop, but also true while the host shows a dialog, such as a menu.
+func (t *Traces) IsOccupiedAfterStop(s *session.Session) bool { return t.activityAfterStop(s).InTurn }
+
+// activityAfterStop returns what the host reports once a hook has ended the session's turn, and the zero value until then.
+func (t *Traces) activityAfterStop(s *session.Session) session.Activity {
 	agentHost, _ := host.Find(s.Host)
 	if !s.EndedByHook() || agentHost.Sessions.Activity == nil {
-		return false
+		return session.Activity{}
 	}
-	activity := t.readActivity(agentHost, s.Trace)
-	return activity.InTurn && activity.Dialog.Kind == ""
+	return t.readActivity(agentHost, s.Trace)
 }
 
 // SubagentActivity returns what one subagent is doing.

@@ -88,6 +88,7 @@ func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
 	d := &diagnosis{deps: deps, options: options, findings: []Finding{}}
 	d.checkInbox(ctx)
 	d.checkSessions()
+	d.checkTranscripts()
 	d.checkPoller()
 	d.checkSources()
 	d.checkLogins(ctx)

@@ -49,6 +49,17 @@ func (d *diagnosis) checkSessions() {
 	}
 }
 
+// checkTranscripts reports the open sessions whose transcripts have an unknown format (RCPT-6.3).
+func (d *diagnosis) checkTranscripts() {
+	for _, s := range d.deps.Database.Sessions().Living() {
+		agentHost, _ := host.Find(s.Host)
+		if agentHost.HasUnknownFormat(s.Transcript, s.GreetingAt) {
+			text := fmt.Sprintf("%s writes the transcript of %s in an unknown format, so after an interrupted turn the agent gets only the ids of that turn's mail", agentHost.Title, s.Name)
+			d.add("sessions", settings.Note, text, "look for a newer release of tundish")
+		}
+	}
+}
+
 // checkRecordsWritable checks that hooks can write the records of sessions. A failure in an agent's shell
 // does not count, because a sandbox is meant to forbid that (SES-18).
 func (d *diagnosis) checkRecordsWritable() {
