@@ -29,10 +29,22 @@ ON CONFLICT (queue_id, id) DO UPDATE SET item_id = excluded.item_id, at_ms = exc
 	return err
 }
 
-// ForgetDedupes implements [storage.DedupeWriter].
+// ForgetDedupes implements [storage.DedupeWriter]. It deletes each record by its key, because SQLite 3.55 reads the
+// whole table for a DELETE with "(queue_id, id) IN (SELECT …)".
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	_, err := w.tx.Exec(`
-DELETE FROM dedupe WHERE (queue_id, id) IN (
-  SELECT queue_id, id FROM dedupe WHERE at_ms < ? ORDER BY at_ms LIMIT ? + 0)`, toMS(before), limit)
-	return err
+	var expired []struct {
+		Queue int64
+		ID    string
+	}
+	err := w.tx.Select(&expired, "SELECT queue_id AS queue, id FROM dedupe WHERE at_ms < ? ORDER BY at_ms LIMIT ? + 0", toMS(before), limit)
+	if err != nil {
+		return err
+	}
+
+	for _, record := range expired {
+		if _, err := w.tx.Exec("DELETE FROM dedupe WHERE queue_id = +? AND id = +?", record.Queue, record.ID); err != nil {
+			return err
+		}
+	}
+	return nil
 }
