@@ -32,7 +32,7 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 		err := listParked(ctx, in, sub, limit, func(v app.ItemView) {
 			letter := DeadLetter{Item: v.Item}
 			for _, f := range v.Failures {
-				if f.Subscription == sub.Subscription {
+				if f.Subscription == sub.Name {
 					letter.Error = f.Error
 				}
 			}
@@ -52,24 +52,24 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 
 // subscriptionsFor returns the subscription with the given name, and the subscriptions that were
 // created for consumers of that name on other queues (LIB-2.10).
-func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.SubscriptionStatus, error) {
+func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]inbox.Subscription, error) {
 	if err := inbox.CheckSubscription(name); err != nil {
 		return nil, err
 	}
 
-	all, err := in.Overview(ctx)
+	all, err := ReadDirectory(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub app.SubscriptionStatus) bool { return !worker.MadeFor(name, sub.Subscription, sub.Queue) })
+	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub inbox.Subscription) bool { return !worker.MadeFor(name, sub.Name, sub.Rules.Queue) })
 	if len(subs) > 0 {
 		return subs, nil
 	}
 
 	var ofQueue []string
 	for _, sub := range all.Subscriptions {
-		if sub.Queue == name {
-			ofQueue = append(ofQueue, sub.Subscription)
+		if sub.Rules.Queue == name {
+			ofQueue = append(ofQueue, sub.Name)
 		}
 	}
 	if len(ofQueue) == 0 {
@@ -80,8 +80,8 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.Su
 	}
 }
 
-func listParked(ctx context.Context, in *app.Inbox, sub app.SubscriptionStatus, limit int64, yield func(app.ItemView)) error {
-	return in.List(ctx, app.List{Queue: sub.Queue, Parked: true, Subscription: sub.Subscription, Limit: limit}, func(v app.ItemView) error {
+func listParked(ctx context.Context, in *app.Inbox, sub inbox.Subscription, limit int64, yield func(app.ItemView)) error {
+	return in.List(ctx, app.List{Queue: sub.Rules.Queue, Parked: true, Subscription: sub.Name, Limit: limit}, func(v app.ItemView) error {
 		yield(v)
 		return nil
 	})
@@ -131,7 +131,7 @@ func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _
 		if err := listParked(ctx, in, sub, -1, func(v app.ItemView) { parked = append(parked, v.ID) }); err != nil {
 			return done, err
 		}
-		unparked, err := unparkInBatches(ctx, in, sub.Subscription, parked, unparkBatch)
+		unparked, err := unparkInBatches(ctx, in, sub.Name, parked, unparkBatch)
 		done = append(done, unparked...)
 		if err != nil {
 			return done, err

@@ -38,18 +38,30 @@ func (s *Service) LikelyRecipients(ctx context.Context, names []string) ([]strin
 // the inbox, because a message may have thousands of unknown recipients.
 func (s *Service) knownNamesOnce(ctx context.Context) func() []string {
 	return sync.OnceValue(func() []string {
-		agents, _ := s.Inbox.Agents(ctx) // after an error, no name is suggested
-		return knownNamesOf(agents)
+		all, _ := ReadDirectory(ctx, s.Inbox) // after an error, no name is suggested
+		return all.knownNames()
 	})
 }
 
-func knownNamesOf(agents []app.Agent) (known []string) {
-	for _, a := range agents {
-		if !a.Unknown {
-			known = append(known, a.Name)
+// knownNames returns the subscribers that have received an item, or have a subscription that no message has
+// created, sorted.
+func (d Directory) knownNames() (names []string) {
+	subscriptions := make(map[string]inbox.Subscription, len(d.Subscriptions))
+	for _, sub := range d.Subscriptions {
+		subscriptions[sub.Name] = sub
+	}
+
+	for _, binding := range d.Bindings {
+		sub, isListed := subscriptions[binding.Subscription]
+		bound := inbox.BoundSubscription{Subscription: sub, Binding: binding}
+		mayBeTypo := bound.ByMessage() && binding.LastPull == 0
+		if isListed && !mayBeTypo {
+			names = append(names, binding.Subscriber)
 		}
 	}
-	return known
+
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func similarAgent(name string, known []string) string {
