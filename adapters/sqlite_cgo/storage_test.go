@@ -1,24 +1,15 @@
 //go:build cgo
 
-package sqlitecgo_test
+package sqlitecgo
 
 import (
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltest"
-	"github.com/tundish-go/tundish/adapters/memory"
-	sqlitecgo "github.com/tundish-go/tundish/adapters/sqlite_cgo"
-	"github.com/tundish-go/tundish/ports/porttest"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// oracle is the reference that random transcripts are compared with.
-type oracle struct{ *memory.Database }
-
-func (p oracle) Open(testing.TB) storage.Store { return p.Database.Open() }
-
+// Rules: STO-13.2, OUT-3.3, OUT-7.3, OUT-7.6, OUT-11.1, OUT-12.1, OUT-12.2, OUT-18.7
 func TestStorage(t *testing.T) {
-	porttest.Run(t,
-		func(t testing.TB) porttest.Place { return sqltest.NewPlace(t, sqlitecgo.Open) },
-		func(testing.TB) porttest.Place { return oracle{memory.New()} })
+	sqltest.RunConformance(t, sqlstore.Driver{Connector: newConnector, WithMode: withMode, Classify: classify, ExtendedCode: extendedCode})
 }

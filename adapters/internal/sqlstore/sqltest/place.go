@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
+	"github.com/tundish-go/tundish/ports/porttest"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -32,6 +33,9 @@ func NewPlace(t testing.TB, opener Opener) Place {
 
 // Open opens a store, which the caller closes.
 func (p Place) Open(t testing.TB) storage.Store { return p.store(t, sqlstore.Options{}) }
+
+// OpenOutbox is Open for the suite of the outbox.
+func (p Place) OpenOutbox(t testing.TB) porttest.OutboxStore { return p.store(t, sqlstore.Options{}) }
 
 func (p Place) store(t testing.TB, opts sqlstore.Options) *sqlstore.Store {
 	t.Helper()

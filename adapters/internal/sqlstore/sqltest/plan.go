@@ -2,11 +2,15 @@ package sqltest
 
 import (
 	"context"
+	"database/sql"
 	"database/sql/driver"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
@@ -17,12 +21,7 @@ import (
 // RunPlans has all statements of the outbox run and asks SQLite how it finds their
 // rows: by an index, and in order without sorting (OUT-3).
 func RunPlans(t *testing.T, d sqlstore.Driver) {
-	seen := &statements{texts: map[string]bool{}}
-	inner := d.Connector
-	d.Connector = func(path string) (driver.Connector, error) {
-		made, err := inner(path)
-		return listener{made, seen}, err
-	}
+	d, seen := listenTo(d)
 	p := NewPlace(t, func(ctx context.Context, path string, opts sqlstore.Options) (*sqlstore.Store, error) {
 		return sqlstore.Open(ctx, d, path, opts)
 	})
@@ -43,7 +42,7 @@ func RunPlans(t *testing.T, d sqlstore.Driver) {
 	must(t, store.Close())
 
 	n := 0
-	for _, text := range slices.Sorted(maps.Keys(seen.texts)) {
+	for _, text := range seen.take() {
 		if strings.Contains(text, "outbox_") && !strings.HasPrefix(text, "CREATE") && !strings.HasPrefix(text, "INSERT") {
 			checkPlan(t, p, text)
 			n++
@@ -89,11 +88,17 @@ func checkPlan(t *testing.T, p Place, text string) {
 }
 
 // plan is what SQLite means to do.
-func plan(t *testing.T, p Place, text string) (lines []string) {
+func plan(t *testing.T, p Place, text string) []string {
 	t.Helper()
 	db := openRaw(t, p.path)
 	defer db.Close()
-	rows, err := db.QueryContext(t.Context(), "EXPLAIN QUERY PLAN "+text, make([]any, strings.Count(text, "?"))...)
+	return explain(t, db, text)
+}
+
+// explain is plan for an open database.
+func explain(t *testing.T, db *sql.DB, text string) (lines []string) {
+	t.Helper()
+	rows, err := db.QueryContext(t.Context(), "EXPLAIN QUERY PLAN "+text, make([]any, countParameters(text))...)
 	must(t, err)
 	defer rows.Close()
 	for rows.Next() {
@@ -106,8 +111,49 @@ func plan(t *testing.T, p Place, text string) (lines []string) {
 	return lines
 }
 
-// statements collects what was prepared.
-type statements struct{ texts map[string]bool }
+// countParameters returns the number of a statement's arguments. A bare "?" follows the highest number before it.
+func countParameters(text string) (count int) {
+	for _, parameter := range regexp.MustCompile(`\?\d*`).FindAllString(text, -1) {
+		number, err := strconv.Atoi(parameter[1:])
+		if err != nil {
+			number = count + 1
+		}
+		count = max(count, number)
+	}
+	return count
+}
+
+// statements collects the SQL that connections prepare or execute.
+type statements struct {
+	mu    sync.Mutex // guards texts
+	texts map[string]bool
+}
+
+func (s *statements) add(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.texts[strings.TrimSpace(text)] = true
+}
+
+// take returns the statements since its last call, sorted.
+func (s *statements) take() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	texts := slices.Sorted(maps.Keys(s.texts))
+	clear(s.texts)
+	return texts
+}
+
+// listenTo returns a driver like d, and the statements of its connections.
+func listenTo(d sqlstore.Driver) (sqlstore.Driver, *statements) {
+	seen := &statements{texts: map[string]bool{}}
+	inner := d.Connector
+	d.Connector = func(path string) (driver.Connector, error) {
+		made, err := inner(path)
+		return listener{made, seen}, err
+	}
+	return d, seen
+}
 
 // listener is a connector whose connections tell what they prepare.
 type listener struct {
@@ -141,8 +187,14 @@ type listened struct {
 	seen *statements
 }
 
+// ExecContext implements [driver.ExecerContext].
+func (l listened) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	l.seen.add(query)
+	return l.preparer.ExecContext(ctx, query, args)
+}
+
 // PrepareContext implements [driver.ConnPrepareContext].
 func (l listened) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
-	l.seen.texts[strings.TrimSpace(query)] = true
+	l.seen.add(query)
 	return l.preparer.PrepareContext(ctx, query)
 }

@@ -1,8 +1,6 @@
 package sqltest
 
 import (
-	"database/sql/driver"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,22 +13,19 @@ import (
 // schema 4, where no statement may mention them; then those with times, whose rows
 // SQLite must find by an index (TIME-10).
 func RunTimePlans(t *testing.T, d sqlstore.Driver) {
-	seen := &statements{texts: map[string]bool{}}
-	inner := d.Connector
-	d.Connector = func(path string) (driver.Connector, error) {
-		made, err := inner(path)
-		return listener{made, seen}, err
-	}
+	d, seen := listenTo(d)
 	sc := newScene(t, Faulty{Driver: d})
 
 	extras := regexp.MustCompile(`(FROM|JOIN|INTO|UPDATE) (note|expiry|scheduled)\b`)
+	var all []string
 	run := func(steps []step) []string {
-		clear(seen.texts)
+		seen.take()
 		for _, step := range steps {
 			must(t, step.run(t.Context(), sc))
 		}
+		all = seen.take()
 		var about []string
-		for _, text := range slices.Sorted(maps.Keys(seen.texts)) {
+		for _, text := range all {
 			if extras.MatchString(text) && !strings.HasPrefix(text, "CREATE") && !strings.HasPrefix(text, "INSERT") {
 				about = append(about, text)
 			}
@@ -42,8 +37,8 @@ func RunTimePlans(t *testing.T, d sqlstore.Driver) {
 	for _, text := range run(steps) {
 		t.Errorf("without those tables: %s", text)
 	}
-	if len(seen.texts) < 30 {
-		t.Errorf("only %d statements", len(seen.texts))
+	if len(all) < 30 {
+		t.Errorf("only %d statements", len(all))
 	}
 
 	p := Place{path: sc.path}
