@@ -98,12 +98,14 @@ func (db *DB) prepareSchema(ctx context.Context, op string, cause error) error {
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	asksForTimeline, fast := !db.timeline.hidden.Load() && p.Writes, db.canOpenFast.Load()
+	var couldLookUp bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
 		plain = p.Plain != "" && !conn.wasIdle && !conn.distant()
 		if plain {
 			return db.plainOpeningSQL(p), nil
 		}
 		sql := db.openingSQL(ctx, p, fast)
+		couldLookUp = db.canLookUp.Load()
 		var ahead []Question
 		if p.Ahead != nil {
 			ahead = p.Ahead()
@@ -118,7 +120,8 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 	}
 	if err != nil {
 		db.rollbackAndRelease(conn)
-		if fast && db.fastOpeningIsGone(err) || asksForTimeline && db.checkWasRefused(ctx, err) {
+		usedOptionalFunctions := fast || couldLookUp
+		if usedOptionalFunctions && db.optionalFunctionsAreGone(err) || asksForTimeline && db.checkWasRefused(ctx, err) {
 			return nil, false, errCheckAgain
 		}
 		if isMissingObject(err) {
@@ -135,13 +138,14 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 // query.
 const openingStatements = 3
 
-// These are the columns of an opening's row. That of plainOpeningSQL ends with runColumn.
+// These are the columns of an opening's row. That of plainOpeningSQL ends with canLookUpColumn.
 const (
 	timeColumn = iota
 	waitedLongColumn
 	versionColumn
 	runColumn
 	synchronousColumn
+	canLookUpColumn
 	recordedColumn // this and the rest come from checkSQL, and are usually absent
 	renewColumn
 	canOpenFastColumn
@@ -162,7 +166,11 @@ func (db *DB) openingSQL(ctx context.Context, p Purpose, fast bool) string {
 	}
 	arguments := fmt.Sprintf("%s, %d, %d, %s, %s",
 		Quote(db.Quoted()+", pg_temp"), idle.Milliseconds(), wait.Milliseconds(), db.lockName(p.Shared), db.lockName(p.Lock))
-	return begin + "; SELECT *" + db.checkSQL(p) + " FROM " + db.openingCall(arguments, fast) + "; " + p.Facts
+	return begin + "; SELECT *, " + db.canLookUpSQL() + db.checkSQL(p) + " FROM " + db.openingCall(arguments, fast) + "; " + p.Facts
+}
+
+func (db *DB) canLookUpSQL() string {
+	return unversioned.CanLookUp(Quote(db.Quoted()), db.canLookUp.Load())
 }
 
 // openingCall returns a call of opening_2 for a FROM clause. Unless fast is true, it gets the same
@@ -175,12 +183,13 @@ func (db *DB) openingCall(arguments string, fast bool) string {
 		timeline.Run(db.Quoted()), db.Quoted(), arguments)
 }
 
-// fastOpeningIsGone reports whether err may mean that a restore has removed opening_2, or the right
-// to call it. Transactions then do without it until the next check of the timeline.
-func (db *DB) fastOpeningIsGone(err error) bool {
+// optionalFunctionsAreGone reports whether err may mean that a restore has removed a function of the first round
+// trip, or the right to call it. Transactions then do without those functions until they have checked for them again.
+func (db *DB) optionalFunctionsAreGone(err error) bool {
 	gone := isMissingObject(err) || hasCode(err, "42501")
 	if gone {
 		db.canOpenFast.Store(false)
+		db.canLookUp.Store(false)
 	}
 	return gone
 }
@@ -189,8 +198,8 @@ func (db *DB) fastOpeningIsGone(err error) bool {
 // functions. On a new connection the server takes longer to load the functions than to run their
 // statements once, and most hooks run only this one transaction.
 func (db *DB) plainOpeningSQL(p Purpose) string {
-	return fmt.Sprintf("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path TO %s, pg_temp; %s; SELECT %s, 0, version, %s FROM %[1]s.tundish; %[5]s",
-		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, timeline.Run(db.Quoted()), p.Plain)
+	return fmt.Sprintf("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path TO %s, pg_temp; %s; SELECT %s, 0, version, %s, NULL, %s FROM %[1]s.tundish; %[6]s",
+		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, timeline.Run(db.Quoted()), db.canLookUpSQL(), p.Plain)
 }
 
 // serverTime is the SQL for the server's current time in Unix microseconds. Unlike now(), it
@@ -249,7 +258,13 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 	row := opening[0]
 	t.begun = row.Int(timeColumn)
 	t.db.setClock(t.begun)
-	t.runOffer = private.New(timeline.Opening{Run: timeline.RunID(row.Text(runColumn)), HasLines: row.Int(versionColumn) >= linesVersion})
+	t.db.canLookUp.Store(row.isTrue(canLookUpColumn))
+	t.runOffer = private.New(timeline.Opening{
+		Run:                timeline.RunID(row.Text(runColumn)),
+		HasLines:           row.Int(versionColumn) >= linesVersion,
+		HasLookupFunctions: row.isTrue(canLookUpColumn),
+	})
+
 	err := t.db.verifyVersion(row.Int(versionColumn))
 	if err == nil && p.Writes {
 		t.hasSynchronousStandby = row.isTrue(synchronousColumn)

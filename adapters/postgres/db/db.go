@@ -38,6 +38,7 @@ type DB struct {
 	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
 	wasSurveyed     atomic.Bool  // warnIfUnprepared has had its answer
 	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
+	canLookUp       atomic.Bool  // the last transaction could call the functions with unversioned.LookupSuffix
 	canOpenFast     atomic.Bool  // the optional SQL functions for openings and readers can be called
 	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
 	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
@@ -69,8 +70,9 @@ func Open(text string, migrations []string) (*DB, error) {
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
 	db.privateOffer = private.New(backdoor.DB{
-		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, WriterIdleTimeout: &db.writerIdleTimeout,
-		Poll: db.poll, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
+		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, HasLookupFunctions: db.canLookUp.Load,
+		WriterIdleTimeout: &db.writerIdleTimeout,
+		Poll:              db.poll, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
 	})
 	return db, nil
 }

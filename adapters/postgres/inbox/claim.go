@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"math"
+	"slices"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -36,7 +37,8 @@ func (r Reader) prefetchAcks(subscription string, item int64) error {
 	var ack inbox.Ack
 	next := rowRange[inbox.Ack]{after: item - 1, through: math.MaxInt64}
 	err := r.tx.Rows(ackDest(&ack), func() { next.add(ack.Item, ack, len(next.rows) < acksPerRefill) },
-		"SELECT * FROM ack WHERE subscription = $1 AND item >= $2 ORDER BY item"+hiddenLimit("$3"), subscription, item, acksPerRefill+1)
+		"SELECT * FROM ack WHERE subscription = ANY(ARRAY[$1::text]) AND item >= $2 ORDER BY subscription, item"+hiddenLimit("$3"),
+		subscription, item, acksPerRefill+1)
 	known[subscription] = next
 	return err
 }
@@ -60,9 +62,13 @@ func (r Reader) Claimed(subscription string, after, through int64) ([]int64, err
 	if ids, known := r.prefetchedClaims(subscription, after, through); known {
 		return ids, nil
 	}
-	return r.queryIDs(`
-SELECT item FROM ack WHERE subscription = $1 AND item > $2 AND item <= $3
-UNION SELECT item FROM lease WHERE subscription = $1 AND item > $2 AND item <= $3 ORDER BY item`, subscription, after, through)
+
+	const inRange = " WHERE subscription = ANY(ARRAY[$1::text]) AND item > $2 AND item <= $3 ORDER BY subscription, item"
+	ids, err := r.queryIDsByIndex("(SELECT item FROM ack"+inRange+") UNION ALL (SELECT item FROM lease"+inRange+")", subscription, after, through)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Compact(ids), nil
 }
 
 // CountShown implements [storage.AckReader].

@@ -30,10 +30,11 @@ type facts struct {
 	hasUnreadJobs bool                   // one of the bindings that were read last has some
 	isSnapshot    bool                   // the transaction only reads
 
-	hasLines         bool // the schema has the objects of linesSchema
-	wantsIndexes     bool // the transaction has done something that the indexes of package unversioned serve
-	hasFunctions     bool // the functions of package unversioned are known to exist
-	hasReadFunctions bool // so are those with unversioned.ReadSuffix, and the transaction only reads
+	hasLines     bool // the schema has the objects of linesSchema
+	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
+	hasFunctions bool // the functions of package unversioned are known to exist
+
+	lookupFunctions lookupFunctions
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last

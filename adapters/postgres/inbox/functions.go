@@ -1,7 +1,7 @@
 package inbox
 
 // These queries are part of the SQL functions, so changing one requires a new schema version.
-// Package unversioned replaces the functions facts and finish.
+// Package unversioned replaces the functions facts and finish, and has successors of bindings and prefetch_*.
 const (
 	factsQuery = `
 SELECT c.commits, c.item, c.pull, c.scheduled,

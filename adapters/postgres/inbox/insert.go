@@ -74,6 +74,6 @@ WITH i AS (DELETE FROM item WHERE ctid = ANY(ARRAY(SELECT ctid FROM item WHERE i
   l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(SELECT ctid FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item))),
   s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
-  newest = COALESCE((SELECT id FROM item WHERE queue = $1 AND id <> ALL($2) ORDER BY id DESC LIMIT 1), 0)
+  newest = COALESCE((SELECT id FROM item WHERE queue = ANY(ARRAY[$1::text]) AND id <> ALL($2) ORDER BY queue DESC, id DESC LIMIT 1), 0)
 WHERE name = $1`, queue, ids), w.tx.Later(sortsOn))
 }

@@ -89,15 +89,15 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 // readPage returns up to size items from the start of scan. lastPage is true if no more items
 // follow.
 func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastPage bool, err error) {
-	columns, order := itemColumns, "id"
+	columns, order := itemColumns, "queue, id"
 	if scan.Descending {
-		order = "id DESC"
+		order = "queue DESC, id DESC"
 	}
 	if scan.HeadsOnly {
 		columns = "id, queue, created, COALESCE(expires, 0), NULL::text, NULL::bytea"
 	}
 
-	query := "SELECT " + columns + " FROM item WHERE queue = $1 AND id > $2 AND id <= $3"
+	query := "SELECT " + columns + " FROM item WHERE queue = ANY(ARRAY[$1::text]) AND id > $2 AND id <= $3"
 	args := []any{scan.Queue, scan.After, scan.Through, size}
 	if scan.Key != nil {
 		query, args = query+" AND key = $5", append(args, *scan.Key)
@@ -151,18 +151,10 @@ func (r Reader) Expired(queue string, at int64, limit int) ([]int64, error) {
 	if r.facts.earliestExpiry > at {
 		return nil, nil
 	}
-	var ids []int64
-	var id int64
-	expired := db.Question{
-		SQL: unversioned.SearchExpired("$1", "$2", "(SELECT $3::bigint)"), Args: []any{queue, at, sqlLimit(limit)},
-		Dest: []any{&id}, Next: func() { ids = append(ids, id) },
-	}
-	err := r.tx.Ask(db.Question{SQL: sortsOff}, expired, db.Question{SQL: sortsOn})
-	slices.Sort(ids)
-	return ids, err
+	return r.queryIDsByIndex(unversioned.SearchExpired("$1", "$2", "(SELECT $3::bigint)"), queue, at, sqlLimit(limit))
 }
 
-// Expiries implements [storage.ItemReader].
+// Expiries implements [storage.ItemReader]. With IS NOT NULL, the server might read the whole index of expiry times.
 func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
 	if r.facts.earliestExpiry == math.MaxInt64 || len(items) == 0 {
 		return nil, nil
@@ -170,7 +162,7 @@ func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
 	found := map[int64]int64{}
 	var id, until int64
 	err := r.tx.Rows([]any{&id, &until}, func() { found[id] = until },
-		"SELECT id, expires FROM item WHERE id = ANY($1) AND expires IS NOT NULL", items)
+		"SELECT id, expires FROM item WHERE id = ANY($1) AND COALESCE(expires, 0) <> 0", items)
 	return found, err
 }
 
@@ -179,7 +171,7 @@ func (r Reader) NextAfter(queue string, id int64) (int64, error) {
 	if q, known := r.facts.queue(queue); known && q.newest <= id {
 		return 0, nil
 	}
-	return r.queryNumber("SELECT id FROM item WHERE queue = $1 AND id > $2 ORDER BY id LIMIT 1", queue, id)
+	return r.queryNumber("SELECT id FROM item WHERE queue = ANY(ARRAY[$1::text]) AND id > $2 ORDER BY queue, id LIMIT 1", queue, id)
 }
 
 // queryNumber returns the single number that query selects, or 0 if there is no row.
@@ -190,6 +182,18 @@ func (r Reader) queryNumber(query string, args ...any) (n int64, err error) {
 
 func (r Reader) queryIDs(query string, args ...any) ([]int64, error) {
 	return db.Collect(r.tx, func(id *int64) []any { return []any{id} }, query, args...)
+}
+
+// queryIDsByIndex runs a query whose ORDER BY only chooses the index (see sortsOff), and returns its ids in ascending order.
+func (r Reader) queryIDsByIndex(query string, args ...any) (ids []int64, _ error) {
+	var id int64
+	search := db.Question{SQL: query, Args: args, Dest: []any{&id}, Next: func() { ids = append(ids, id) }}
+	if err := r.tx.Ask(db.Question{SQL: sortsOff}, search, db.Question{SQL: sortsOn}); err != nil {
+		return nil, err
+	}
+
+	slices.Sort(ids)
+	return ids, nil
 }
 
 // sqlLimit converts a limit of the ports, where 0 means none, to a value for LIMIT.

@@ -50,7 +50,7 @@ func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 		return c
 	}
 
-	c.add("subscription = $%d", subscription)
+	c.add("subscription = ANY(ARRAY[$%d::text])", subscription)
 	if q.Item != 0 {
 		c.add("item = $%d", q.Item)
 	}
@@ -101,7 +101,7 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 
 	c := leaseConditions(subscription, query)
 	limit := hiddenLimit(fmt.Sprintf("$%d", len(c.args)+1))
-	return r.queryLeases(c.String()+" ORDER BY item"+limit, append(c.args, sqlLimit(query.Limit))...)
+	return r.queryLeases(c.String()+" ORDER BY subscription, item"+limit, append(c.args, sqlLimit(query.Limit))...)
 }
 
 // firstLeases is how many leases endedAmongFirst examines at most.
@@ -113,8 +113,8 @@ const firstLeases = 2000
 // have ended, but then the shortcut usually finds enough of them.
 func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	return db.Collect(r.tx, leaseDest, `
-SELECT * FROM (SELECT * FROM lease WHERE subscription = $1 ORDER BY item`+hiddenLimit("$6")+`) AS first
-WHERE NOT parked AND (until <= $2 OR granted > $3) AND ($4::bigint = 0 OR attempts < $4) ORDER BY item LIMIT $5`,
+SELECT * FROM (SELECT * FROM lease WHERE subscription = ANY(ARRAY[$1::text]) ORDER BY subscription, item`+hiddenLimit("$6")+`) AS first
+WHERE NOT parked AND (until <= $2 OR granted > $3) AND ($4::bigint = 0 OR attempts < $4) ORDER BY subscription, item LIMIT $5`,
 		subscription, query.Ended.UntilAtMost, query.Ended.GrantedAfter, query.BelowAttempts, query.Limit, firstLeases)
 }
 

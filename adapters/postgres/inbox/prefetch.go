@@ -46,6 +46,23 @@ type Lookup struct {
 	firstSubscriber          string // the first subscriber of BoundByBoth, or ""
 }
 
+// lookupFunctions says which optional successors of the schema's functions a transaction can call.
+type lookupFunctions struct {
+	forAll     bool // those with [unversioned.LookupSuffix]
+	forReaders bool // those with [unversioned.ReadSuffix]; never set for a writer
+}
+
+// suffixFor returns the suffix of the best functions for a lookup.
+func (f lookupFunctions) suffixFor(lookup Lookup) string {
+	switch {
+	case f.forReaders && !lookup.all:
+		return unversioned.ReadSuffix
+	case f.forAll:
+		return unversioned.LookupSuffix
+	}
+	return ""
+}
+
 // prefetchedBindings holds the result of a lookup, together with the rows that a pull or an ack
 // usually reads next. All are fetched in one round trip. They are valid until the transaction
 // changes something.
@@ -57,8 +74,8 @@ type prefetchedBindings struct {
 	items  map[string]rowRange[inbox.Item] // by queue
 	pauses map[string]inbox.State          // see [Reader.knownPauses]
 
-	earlier          *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
-	hasReadFunctions bool                // see [unversioned.ReadSuffix]
+	earlier   *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
+	functions lookupFunctions
 }
 
 // leaseOwnerQueries returns the queries that fill b with the binding of the subscriber that holds a
@@ -98,10 +115,7 @@ func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Ques
 	b.acks = map[string]rowRange[inbox.Ack]{}
 	b.items = map[string]rowRange[inbox.Item]{}
 
-	suffix := ""
-	if b.hasReadFunctions && !b.lookup.all {
-		suffix = unversioned.ReadSuffix
-	}
+	suffix := b.functions.suffixFor(b.lookup)
 	call := func(query string, dest []any, next func()) db.Question {
 		return db.Question{SQL: "SELECT " + query + suffix + "(" + args + ")", Dest: dest, Next: next}
 	}
@@ -155,7 +169,7 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	if known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}
-	b := &prefetchedBindings{lookup: lookup, hasReadFunctions: r.facts.hasReadFunctions}
+	b := &prefetchedBindings{lookup: lookup, functions: r.facts.lookupFunctions}
 	withItems := r.facts.loadedItem == 0 // a transaction that has loaded an item is not a pull
 	queries := b.queries(withItems)
 	if r.tx.Plain() {
@@ -198,7 +212,7 @@ func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 	}
 	var ack inbox.Ack
 	w.facts.loadedItem, w.facts.loadedItemAcks = id, nil
-	b := &prefetchedBindings{}
+	b := &prefetchedBindings{functions: w.facts.lookupFunctions}
 	err = w.tx.Ask(append(b.leaseOwnerQueries(id),
 		db.Question{SQL: "SELECT " + itemColumns + " FROM one_item($1)", Args: []any{id}, Dest: itemDest(&item), Next: func() { found = true }},
 		db.Question{SQL: "SELECT * FROM acks_of($1)", Args: []any{id}, Dest: ackDest(&ack), Next: func() { w.facts.loadedItemAcks = append(w.facts.loadedItemAcks, ack) }},
@@ -301,15 +315,14 @@ type openingPrefetch struct {
 	names    *subscriptionNames
 	limits   map[string]inbox.State
 
-	hasReadFunctions bool // see unversioned.ReadSuffix
+	functions lookupFunctions // as earlier transactions have found them
 }
 
-// writerQueries resets p, and returns the extra queries for the first round trip of a write
+// writerQueries returns the extra queries for the first round trip of a write
 // transaction. If the server is nearby, they read only the queues' remembered limits, and there are
 // none if the cached limits are likely to be valid. If the server is distant, they read everything
 // that may save a later round trip.
 func (p *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {
-	*p = openingPrefetch{}
 	if !distant && cached.likelyValid() {
 		return nil
 	}
@@ -327,10 +340,10 @@ func (p *openingPrefetch) repeatLookup(previous *Lookup) (queries []db.Question)
 	if previous == nil {
 		return nil
 	}
-	p.bindings = &prefetchedBindings{lookup: *previous, hasReadFunctions: p.hasReadFunctions}
+	p.bindings = &prefetchedBindings{lookup: *previous, functions: p.functions}
 	p.bindings.lookup.firstSubscriber = ""
 	if previous.firstSubscriber != "" {
-		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.firstSubscriber}}
+		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.firstSubscriber}, functions: p.functions}
 		queries = p.bindings.earlier.queries(true)
 	}
 	return append(queries, p.bindings.queries(true)...)
@@ -343,7 +356,7 @@ func (p *openingPrefetch) reader(t *db.Tx) Reader {
 	// left over from a failed attempt to begin.
 	if t.Facts() != nil && !t.Plain() {
 		r.facts.prefetched, r.names, r.facts.limits = p.bindings, p.names, p.limits
-		r.facts.hasReadFunctions = p.hasReadFunctions
+		r.facts.lookupFunctions.forReaders = p.functions.forReaders
 	}
 	return r
 }

@@ -54,10 +54,11 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	search := func(condition, at string) string {
 		c = r.scheduleConditions(query, last, at)
 		c.add(condition)
+		c.add(at + " IS NOT NULL") // the condition of DueIndex
 		return fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number LIMIT %d", payload, c, at, size)
 	}
 	rows := search("true", "at")
-	if query.Queue != "" && query.DueBy != nil {
+	if query.Queue != "" {
 		rows = unversioned.EitherSearch(unversioned.DueIndex, "at", search)
 	}
 

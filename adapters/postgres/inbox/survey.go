@@ -29,8 +29,8 @@ func (r Reader) Claims() (map[string]storage.Claims, error) {
 		all[name] = storage.Claims{Leased: leased > 0, Last: max(acked, leased)}
 	}, `
 SELECT name, COALESCE(acked, 0), COALESCE(leased, 0) FROM (
-  SELECT name, (SELECT item FROM ack WHERE subscription = s.name ORDER BY item DESC LIMIT 1) AS acked,
-    (SELECT item FROM lease WHERE subscription = s.name ORDER BY item DESC LIMIT 1) AS leased
+  SELECT name, (SELECT item FROM ack WHERE subscription = ANY(ARRAY[s.name]) ORDER BY subscription DESC, item DESC LIMIT 1) AS acked,
+    (SELECT item FROM lease WHERE subscription = ANY(ARRAY[s.name]) ORDER BY subscription DESC, item DESC LIMIT 1) AS leased
   FROM subscription AS s OFFSET 0) AS c WHERE acked IS NOT NULL OR leased IS NOT NULL`)
 	return all, err
 }

@@ -158,10 +158,10 @@ func (w *laneWriter) Put(e outbox.Entry) error {
 	return w.write(db.FailIfNone("UPDATE outbox_entry SET version = version + 1, ("+stateColumns+", since_ms) = ("+placeholders(len(values))+") "+ofLane), values...)
 }
 
-// Remove implements [storage.LaneWriter].
+// Remove implements [storage.LaneWriter]. IS TRUE keeps the server from reading all of the session's ids by the primary key.
 func (w *laneWriter) Remove(entryID, final string) error {
 	w.entryCount--
-	err := w.write("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND workspace = $2 AND session = $3",
+	err := w.write("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND (workspace = $2 AND session = $3) IS TRUE",
 		entryID, w.lane.Workspace, w.lane.Session, final)
 	if err != nil {
 		return err

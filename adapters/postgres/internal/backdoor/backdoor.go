@@ -15,6 +15,8 @@ type DB struct {
 	OneShot oneshot.Func
 	// HasReadFunctions reports whether the SQL functions with unversioned.ReadSuffix are known to be usable.
 	HasReadFunctions func() bool
+	// HasLookupFunctions does the same for those with unversioned.LookupSuffix.
+	HasLookupFunctions func() bool
 	// WriterIdleTimeout lets a test lift the limit of PG-4.1, before the first transaction.
 	WriterIdleTimeout *time.Duration
 

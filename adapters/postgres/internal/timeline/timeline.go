@@ -133,6 +133,7 @@ END`, IsRecorded(schema, hidden), SkipNumbers, raiseSequences, DoubtPrompts, par
 
 // Opening is what a transaction has learned about its schema in the first round trip.
 type Opening struct {
-	Run      RunID
-	HasLines bool // order by key has raised the schema's version
+	Run                RunID
+	HasLines           bool // order by key has raised the schema's version
+	HasLookupFunctions bool // the role can call the functions with unversioned.LookupSuffix
 }

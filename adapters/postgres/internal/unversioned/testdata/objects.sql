@@ -178,6 +178,81 @@ END $group$;
 DO $group$ BEGIN
 IF EXISTS (
   SELECT ours.name, id, concat('the ', type, ' ', identity) AS label
+  FROM (VALUES ('bindings_3'::name, 'FUNCTION', ''), ('prefetch_leases_3'::name, 'FUNCTION', ''), ('prefetch_acks_3'::name, 'FUNCTION', ''), ('prefetch_items_3'::name, 'FUNCTION', ''), ('next_heads_3'::name, 'FUNCTION', '')) AS ours (name, kind, mark), to_regnamespace(quote_ident(current_schema())) AS namespace, LATERAL (
+    SELECT tableoid, oid FROM pg_proc WHERE kind IN ('FUNCTION', 'PROCEDURE') AND proname = name AND pronamespace = namespace
+      AND NOT ('plan_cache_mode=force_generic_plan' = ANY(proconfig) OR strpos(prosrc, '1953853028') > 0) IS TRUE
+    UNION ALL SELECT tableoid, oid FROM pg_type WHERE kind IN ('TABLE', 'TYPE', 'SEQUENCE') AND typname = name AND typnamespace = namespace AND typrelid = 0
+    UNION ALL SELECT tableoid, oid FROM pg_class WHERE relname = name AND relnamespace = namespace AND CASE
+      WHEN kind = 'INDEX' THEN (SELECT indrelid = to_regclass(quote_ident(current_schema()) || '.' || mark) FROM pg_index WHERE indexrelid = oid)
+      WHEN kind = 'SEQUENCE' THEN (SELECT seqstart >= 8725724278030336 FROM pg_sequence WHERE seqrelid = oid)
+      WHEN kind IN ('TABLE', 'TYPE') THEN ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = oid) @> string_to_array(mark, ',')::name[]
+      ELSE true END IS NOT TRUE
+    OFFSET 0) AS theirs (catalog, id), pg_identify_object(catalog, id, 0)) THEN RETURN; END IF;
+CREATE OR REPLACE FUNCTION bindings_3(_sub text, _who text, _leased bigint DEFAULT NULL) RETURNS TABLE (name text, queue text, rules text, scan bigint, dropped bigint, errors bigint, parked bigint, last_error text,
+  subscription text, subscriber text, "position" bigint, next_at bigint, last_pull bigint,
+  b_dropped bigint, b_errors bigint, b_parked bigint, b_last_error text, judged_after bigint, judged_through bigint, newest bigint) LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$
+#variable_conflict use_column
+BEGIN
+  IF _leased IS NOT NULL THEN
+    SELECT subscription, owner INTO _sub, _who
+    FROM (SELECT * FROM lease WHERE item = ANY(ARRAY[_leased]) ORDER BY item) AS l ORDER BY subscription LIMIT 1;
+  END IF;
+  RETURN QUERY SELECT s.*, b.*,
+    COALESCE((SELECT newest FROM queue WHERE name = ANY(ARRAY[s.queue]) ORDER BY name DESC LIMIT 1), 0)
+  FROM ((SELECT * FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1)
+    UNION ALL (SELECT * FROM binding WHERE _sub IS NULL AND subscriber = ANY(ARRAY[_who]) ORDER BY subscriber)) AS b,
+    LATERAL (SELECT * FROM subscription WHERE name = ANY(ARRAY[b.subscription]) ORDER BY name DESC LIMIT 1) AS s ORDER BY s.name;
+END $$;
+CREATE OR REPLACE FUNCTION prefetch_leases_3(_sub text, _who text, _leased bigint DEFAULT NULL) RETURNS SETOF lease LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$
+#variable_conflict use_column
+BEGIN
+  IF _leased IS NOT NULL THEN
+    SELECT subscription, owner INTO _sub, _who
+    FROM (SELECT * FROM lease WHERE item = ANY(ARRAY[_leased]) ORDER BY item) AS l ORDER BY subscription LIMIT 1;
+  END IF;
+  RETURN QUERY SELECT l.* FROM ((SELECT * FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1)
+    UNION ALL (SELECT * FROM binding WHERE _sub IS NULL AND subscriber = ANY(ARRAY[_who]) ORDER BY subscriber)) AS b,
+    LATERAL (SELECT * FROM lease WHERE subscription = ANY(ARRAY[b.subscription]) ORDER BY subscription, item LIMIT 33) AS l
+  ORDER BY l.item;
+END $$;
+CREATE OR REPLACE FUNCTION prefetch_acks_3(_sub text, _who text, _leased bigint DEFAULT NULL) RETURNS SETOF ack LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$
+#variable_conflict use_column
+BEGIN
+  IF _leased IS NOT NULL THEN
+    SELECT subscription, owner INTO _sub, _who
+    FROM (SELECT * FROM lease WHERE item = ANY(ARRAY[_leased]) ORDER BY item) AS l ORDER BY subscription LIMIT 1;
+  END IF;
+  RETURN QUERY SELECT a.* FROM ((SELECT * FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1)
+    UNION ALL (SELECT * FROM binding WHERE _sub IS NULL AND subscriber = ANY(ARRAY[_who]) ORDER BY subscriber)) AS b,
+    LATERAL (SELECT * FROM subscription WHERE name = ANY(ARRAY[b.subscription]) ORDER BY name DESC LIMIT 1) AS s,
+    LATERAL (SELECT * FROM ack WHERE subscription = ANY(ARRAY[s.name]) AND item > GREATEST(s.scan, b.position) ORDER BY subscription, item LIMIT 33) AS a
+  ORDER BY a.item;
+END $$;
+CREATE OR REPLACE FUNCTION prefetch_items_3(_sub text, _who text, _leased bigint DEFAULT NULL) RETURNS SETOF item LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$
+#variable_conflict use_column
+BEGIN
+  IF _leased IS NOT NULL THEN
+    SELECT subscription, owner INTO _sub, _who
+    FROM (SELECT * FROM lease WHERE item = ANY(ARRAY[_leased]) ORDER BY item) AS l ORDER BY subscription LIMIT 1;
+  END IF;
+  RETURN QUERY SELECT i.* FROM (
+    SELECT s.queue, min(GREATEST(s.scan, b.position)) AS after FROM ((SELECT * FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1)
+    UNION ALL (SELECT * FROM binding WHERE _sub IS NULL AND subscriber = ANY(ARRAY[_who]) ORDER BY subscriber)) AS b,
+    LATERAL (SELECT * FROM subscription WHERE name = ANY(ARRAY[b.subscription]) ORDER BY name DESC LIMIT 1) AS s GROUP BY s.queue) AS q,
+    LATERAL (SELECT id, queue, seq, created, expires, key, CASE WHEN octet_length(payload) <= 4096 THEN payload END
+      FROM item WHERE queue = ANY(ARRAY[q.queue]) AND id > q.after ORDER BY queue, id LIMIT 9) AS i
+  ORDER BY i.id;
+END $$;
+CREATE OR REPLACE FUNCTION next_heads_3(text, bigint, OUT bigint, OUT text, OUT bigint, OUT bigint, OUT boolean) RETURNS SETOF record LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$
+BEGIN RETURN QUERY 
+SELECT id, queue, created, COALESCE(expires, 0),
+  $1 = ANY(ARRAY(SELECT subscription FROM ack WHERE item = i.id) || ARRAY(SELECT subscription FROM lease WHERE item = i.id))
+FROM item AS i WHERE queue = ANY(ARRAY[(SELECT queue FROM subscription WHERE name = $1)]) AND id > (SELECT scan FROM subscription WHERE name = $1)
+ORDER BY queue, id LIMIT (SELECT $2::bigint); END $$;
+END $group$;
+DO $group$ BEGIN
+IF EXISTS (
+  SELECT ours.name, id, concat('the ', type, ' ', identity) AS label
   FROM (VALUES ('publish_call'::name, 'TYPE', '_receipt,_plain_room'), ('publish_result'::name, 'TYPE', 'results,outcomes,states'), ('turn_call'::name, 'TYPE', '_sub,_granted_after'), ('turn_result'::name, 'TYPE', 'scan_before,scan_after,has_due'), ('request'::name, 'TABLE', 'arrived,token,latest,version,run,served'), ('check_requester'::name, 'FUNCTION', ''), ('check_requester'::name, 'TRIGGER', 'request'), ('position_after'::name, 'FUNCTION', ''), ('trim_queue_2'::name, 'FUNCTION', ''), ('publish_items_3'::name, 'FUNCTION', ''), ('take_turn_3'::name, 'FUNCTION', ''), ('serve_requests'::name, 'FUNCTION', ''), ('group_commit_2'::name, 'PROCEDURE', ''), ('poll_subscription'::name, 'FUNCTION', '')) AS ours (name, kind, mark), to_regnamespace(quote_ident(current_schema())) AS namespace, LATERAL (
     SELECT tableoid, oid FROM pg_proc WHERE kind IN ('FUNCTION', 'PROCEDURE') AND proname = name AND pronamespace = namespace
       AND NOT ('plan_cache_mode=force_generic_plan' = ANY(proconfig) OR strpos(prosrc, '1953853028') > 0) IS TRUE

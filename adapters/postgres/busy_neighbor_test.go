@@ -1,0 +1,150 @@
+package postgres_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// busyRows is how many rows the busy queue has in each table.
+const busyRows = 20_000
+
+// Rules: PG-6.23
+func TestAQuietQueueReadsFewRowsBesideABusyOne(t *testing.T) {
+	short.Skip(t)
+	for name, operation := range quietOperations() {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			p.subscribeWorker(t)
+			p.addBusyQueue(t)
+
+			for _, when := range []string{"before", "after"} {
+				p.execAll(t, "UPDATE S.subscription SET scan = 0 WHERE name = 's'") // as if it had been idle all along
+				before := p.rowsRead(t)
+				p.withInbox(t, func(in *app.Inbox, store storage.Store) error { return operation(t.Context(), in, store) })
+				if rows := p.rowsRead(t) - before; rows == 0 || rows > busyRows/20 {
+					t.Errorf("%s ANALYZE, the server read %d rows", when, rows)
+				}
+				p.execAll(t, "ANALYZE S.item, S.ack, S.lease, S.scheduled, S.dedupe")
+			}
+		})
+	}
+}
+
+// execAll runs statements in which "S." stands for the schema.
+func (p place) execAll(t *testing.T, statements ...string) {
+	t.Helper()
+	for _, statement := range statements {
+		p.server.Query(t, strings.ReplaceAll(statement, "S.", p.schema+"."))
+	}
+}
+
+// addBusyQueue fills the tables, and leaves them with statistics that say that they are empty.
+func (p place) addBusyQueue(t *testing.T) {
+	t.Helper()
+	count := strconv.Itoa(busyRows)
+	for table, row := range map[string]string{
+		"item":      "n, 'busy', n, 900, 9000, 'k', '1'",
+		"ack":       "'finished', n, 'other', 900, ''",
+		"lease":     "'running', n, 'other', 900, 9000, 1, false",
+		"scheduled": "n, 'busy', 9000, 900, false, 0, '', NULL, '1'",
+		"dedupe":    "'busy', n, n, 0, 900",
+	} {
+		p.execAll(t, "ALTER TABLE S."+table+" SET (autovacuum_enabled = off)", "VACUUM ANALYZE S."+table,
+			"INSERT INTO S."+table+" SELECT "+row+" FROM generate_series(1, "+count+") AS n")
+	}
+	p.execAll(t, "UPDATE S.counter SET item = "+count+", scheduled = "+count, "INSERT INTO S.queue SELECT 'busy', item, item, item FROM S.counter")
+}
+
+type quietOperation func(context.Context, *app.Inbox, storage.Store) error
+
+// quietOperations use only the queue q, its subscription s, and a mailbox.
+func quietOperations() map[string]quietOperation {
+	return map[string]quietOperation{
+		"jobs": func(ctx context.Context, in *app.Inbox, _ storage.Store) error { return publishPullAndHandle(ctx, in) },
+		"mail": func(ctx context.Context, in *app.Inbox, _ storage.Store) error {
+			return onlyError(in.Send(ctx, app.Send{From: "ann", To: "worker", Text: "Hello."}))
+		},
+		"a process that never writes": func(ctx context.Context, in *app.Inbox, _ storage.Store) error {
+			peek := func() error {
+				return onlyError(in.Peek(ctx, app.Pull{Subscription: "s", Subscriber: "worker"}, io.Discard))
+			}
+			return errors.Join(peek(), peek(), peek())
+		},
+		"the ports": func(ctx context.Context, in *app.Inbox, store storage.Store) error {
+			published, err := in.Publish(ctx, app.Message{Queue: "q", Key: new("k"), Dedupe: "id", Payload: []byte("1")})
+			if err != nil {
+				return err
+			}
+			return store.Update(ctx, func(w storage.Writer) error { return readQuietQueue(w, published.ID) })
+		},
+	}
+}
+
+// readQuietQueue makes the queries that prefetched rows often spare a use case.
+func readQuietQueue(w storage.Writer, item int64) error {
+	allItems := func(inbox.Item) (bool, error) { return true, nil }
+	return errors.Join(
+		w.Scan(storage.Scan{Queue: "q"}, allItems),
+		w.Scan(storage.Scan{Queue: "q", HeadsOnly: true}, allItems),
+		w.Scan(storage.Scan{Queue: "q", Key: new("k"), Descending: true}, allItems),
+		w.Scheduled(storage.ScheduleQuery{Queue: "q", Limit: 5}, func(inbox.Scheduled) (bool, error) { return true, nil }),
+		onlyError(w.NextAfter("q", 0)),
+		onlyError(w.Expiries([]int64{item})),
+		onlyError(w.Claimed("s", 0, 0)),
+		onlyError(w.Leases("s", storage.LeaseQuery{Limit: 5})),
+		onlyError(w.Claims()),
+		onlyError(w.(storage.BulkReader).Upcoming("s", "worker", 5, nil)),
+		onlyError(w.(storage.BindingPairReader).BoundByBoth("worker", "ann")),
+	)
+}
+
+const lookupFunctions = "FUNCTION S.bindings_3, S.prefetch_leases_3, S.prefetch_acks_3, S.prefetch_items_3, S.next_heads_3"
+
+// Rules: PG-6.23
+func TestAMemberWorksOnWithoutTheLookupFunctions(t *testing.T) {
+	short.Skip(t)
+	for name, loss := range map[string]string{"dropped": "DROP " + lookupFunctions, "revoked": "REVOKE EXECUTE ON " + lookupFunctions + " FROM PUBLIC"} {
+		t.Run(name, func(t *testing.T) {
+			owner := direct(t).(place)
+			owner.subscribeWorker(t)
+			member := owner.asMember(t)
+
+			member.withInbox(t, func(in *app.Inbox, store storage.Store) error {
+				lookUp := func(r storage.Reader) error { return onlyError(r.BoundBy("worker")) }
+				if err := store.View(t.Context(), lookUp); err != nil {
+					return err
+				}
+
+				owner.execAll(t, loss)
+				return errors.Join(store.View(t.Context(), lookUp), publishPullAndHandle(t.Context(), in))
+			})
+
+			publisher := newBusy(t, member.address, app.Options{})
+			if trips := publisher.fewest(func() app.Message { return app.Message{} }); trips != 1 {
+				t.Errorf("a publish takes %d round trips, want 1", trips)
+			}
+		})
+	}
+}
+
+// Rules: PG-6.23
+func TestTheOwnersFirstWriteAddsTheLookupFunctions(t *testing.T) {
+	short.Skip(t)
+	owner := direct(t).(place)
+	owner.subscribeWorker(t)
+	owner.execAll(t, "DROP "+lookupFunctions)
+
+	owner.subscribeWorker(t)
+	if exists := owner.server.Query(t, "SELECT count(to_regproc($1))", owner.schema+".prefetch_items_3"); exists != "1" {
+		t.Error("prefetch_items_3 is still missing")
+	}
+}
