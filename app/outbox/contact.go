@@ -1,33 +1,50 @@
 package outbox
 
-// recordContact records whether a workspace's receiver has responded. The first response since the
-// Service was created, or since a failure, marks the workspace as reconnected. The worker's next
-// upkeep (see startUpkeep) then restarts the verification of the workspace's entries that are in
-// error with an unknown outcome.
-func (s *Service) recordContact(workspace string, responded bool) {
+import "github.com/tundish-go/tundish/internal/domain/outage"
+
+// recordContact lets record note a contact with a workspace's receiver. The worker's next upkeep (see startUpkeep)
+// carries out the recovery that results.
+func (s *Service) recordContact(workspace string, record func(*outage.Receiver) outage.Recovery) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case !responded:
-		delete(s.reachable, workspace)
-	case !s.reachable[workspace]:
-		s.reachable[workspace] = true
-		s.reconnected = append(s.reconnected, workspace)
+	if s.receivers[workspace] == nil {
+		s.receivers[workspace] = outage.NewReceiver()
+	}
+	recovery := record(s.receivers[workspace])
+	s.mu.Unlock()
+
+	if !recovery.IsEmpty() {
+		s.queueRecovery(workspace, recovery)
 	}
 }
 
-// takeReconnected returns the reconnected workspaces, and clears the list.
-func (s *Service) takeReconnected() []string {
+// recordRestart notes that a recovery has restarted the verification of an entry.
+func (s *Service) recordRestart(e Entry, cause outage.Recovery) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	workspaces := s.reconnected
-	s.reconnected = nil
-	return workspaces
+	s.receivers[e.WorkspaceID].Restarted(e.ID, cause)
 }
 
-// requeueReconnected puts a workspace back on the list of reconnected ones.
-func (s *Service) requeueReconnected(workspace string) {
+// recordStaleCheck notes that a stale entry was checked. If that has failed, it earns the entry no further check.
+func (s *Service) recordStaleCheck(e Entry) { s.recordRestart(e, outage.Recovery{}) }
+
+// queueRecovery leaves a recovery to the next upkeep.
+func (s *Service) queueRecovery(workspace string, recovery outage.Recovery) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.reconnected = append(s.reconnected, workspace)
+	if s.recoveries == nil {
+		s.recoveries = map[string]outage.Recovery{}
+	}
+
+	queued := s.recoveries[workspace]
+	queued.Add(recovery)
+	s.recoveries[workspace] = queued
+}
+
+// takeRecoveries removes the queued recoveries, and returns them by workspace.
+func (s *Service) takeRecoveries() map[string]outage.Recovery {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	recoveries := s.recoveries
+	s.recoveries = nil
+	return recoveries
 }

@@ -38,10 +38,9 @@ func TestFirstContactVerifiesUnknownOutcomesAgain(t *testing.T) {
 	})
 }
 
-// TestOnlyUnreachabilityStartsANewFirstContact: only what says that the receiver cannot be reached
-// makes the next answer a first contact.
+// Only a failure that may come from an outage gives its prompt a second chance, and it gives no other one.
 // Rules: OUT-13.5, OUT-14.4
-func TestOnlyUnreachabilityStartsANewFirstContact(t *testing.T) {
+func TestOnlyUnreachabilityEarnsASecondChance(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer error
 		rearms bool
@@ -54,14 +53,15 @@ func TestOnlyUnreachabilityStartsANewFirstContact(t *testing.T) {
 				s := r.service(Options{})
 				r.accept(s, "s", "text")
 				r.once(s, "s")
+				s.takeRecoveries() // that of the first contact
 				r.peer.stays(c.answer)
 				r.accept(s, "s", "text")
 				r.once(s, "s")
 				r.peer.stays(nil)
 				r.accept(s, "s", "another text")
 				r.once(s, "s")
-				if got := len(s.takeReconnected()); got != 1 && !c.rearms || got != 2 && c.rearms {
-					r.Errorf("%d contacts were the first", got)
+				if got := s.takeRecoveries()["w"]; got.IsEmpty() == c.rearms || got.CoversAll() {
+					r.Errorf("the recovery is %+v", got)
 				}
 			})
 		})

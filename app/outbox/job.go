@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
@@ -51,12 +52,8 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 		text = redact.Text(err.Error())
 	}
 
-	switch outcome { // the other outcomes do not say whether the receiver can be reached
-	case outbox.Delivered:
-		j.s.recordContact(j.lane.Workspace, true)
-	case outbox.TransientOutcome, outbox.UnknownOutcome:
-		j.s.recordContact(j.lane.Workspace, false)
-	}
+	now := j.s.now()
+	j.s.recordContact(j.lane.Workspace, func(r *outage.Receiver) outage.Recovery { return r.Sent(j.entry, outcome, now) })
 
 	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
 		return outbox.Settled{
@@ -208,7 +205,9 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	}
 
 	if !j.receiverChanged { // a new receiver cannot verify the old one's send, so a contact with it would restart this verification forever
-		j.s.recordContact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
+		isConclusive := err == nil && verdict != VerdictInconclusive
+		now := j.s.now()
+		j.s.recordContact(j.lane.Workspace, func(r *outage.Receiver) outage.Recovery { return r.Verified(j.entry, isConclusive, now) })
 	}
 	return verdict, err
 }

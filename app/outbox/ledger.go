@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
@@ -21,7 +22,9 @@ func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.
 	if !l.Last.Failed {
 		l.Next = s.queryAttempt(ctx, route, e, e.FailedNo+1)
 	}
-	s.recordLedgerContact(e, !l.Indeterminate())
+
+	now := s.now()
+	s.recordContact(e.WorkspaceID, func(r *outage.Receiver) outage.Recovery { return r.Queried(e, !l.Indeterminate(), now) })
 	return l
 }
 
@@ -76,25 +79,4 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 		s.log.Warn("the ledger returned an unknown state", "entry", e.ID, "attempt", attempt, "state", a.State)
 	}
 	return a
-}
-
-// recordLedgerContact records whether a query of the receiver's ledger about an entry has
-// succeeded. A failure marks the workspace's receiver as unreachable.
-//
-// A success marks the receiver as reachable again only if the last failed query was about the same
-// entry. Otherwise, if the queries always failed for one entry and succeeded for others, the
-// receiver would seem to reconnect again and again, and each reconnection restarts the workspace's
-// verifications (OUT-14.4).
-func (s *Service) recordLedgerContact(e Entry, answered bool) {
-	s.mu.Lock()
-	answersAgain := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID
-	if answersAgain {
-		delete(s.failedLedgerQuery, e.WorkspaceID)
-	} else if !answered {
-		s.failedLedgerQuery[e.WorkspaceID] = e.ID
-	}
-	s.mu.Unlock()
-	if answersAgain || !answered {
-		s.recordContact(e.WorkspaceID, answered)
-	}
 }

@@ -48,7 +48,8 @@ func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID st
 
 // SweepWorkspaceUnverifiable schedules a new verification for each of a workspace's entries in
 // error whose outcome is unknown, and returns their number. Call it when the receiver is reachable
-// again. Run does this itself.
+// again. Run does this itself when it sees an outage end, but never resends an entry whose last
+// attempt is over a week old. This method has no such limit.
 func (s *Service) SweepWorkspaceUnverifiable(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -94,12 +95,15 @@ func (s *Service) sweepEntryByLedger(ctx context.Context, route Route, e Entry) 
 // unknown and the route has a verifier or is idempotent.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
-	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
-		if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
-			return Sweep{}, nil // the event does not apply, so no transaction is needed
-		}
-		return s.sweepEntry(ctx, route, e, outbox.Reached{})
-	})
+	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) { return s.restartVerification(ctx, route, e) })
+}
+
+// restartVerification is restartVerifications for one entry.
+func (s *Service) restartVerification(ctx context.Context, route Route, e Entry) (Sweep, error) {
+	if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
+		return Sweep{}, nil // the event does not apply, so no transaction is needed
+	}
+	return s.sweepEntry(ctx, route, e, outbox.Reached{})
 }
 
 // pageSize is how many entries forEachEntry reads at once.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -18,7 +19,8 @@ var (
 )
 
 // startSweeps starts a sweep for each workspace of the worker's routes that has a ledger and entries in
-// error, and then records a heartbeat. Workspaces that did not answer last time have their own slots.
+// error that are not stale, and then records a heartbeat. Workspaces that did not answer last time
+// have their own slots.
 func (w *worker) startSweeps(ctx context.Context) {
 	defer w.s.recordHeartbeat(ctx)
 	if w.s.ledger == nil && !slices.ContainsFunc(w.routes, func(r Route) bool { return r.Ledger != nil }) {
@@ -27,7 +29,7 @@ func (w *worker) startSweeps(ctx context.Context) {
 
 	workspaces := map[string]bool{}
 	err := w.s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
-		if route, _ := w.s.findRoute(w.routes, e.WorkspaceID); route.Ledger != nil {
+		if route, _ := w.s.findRoute(w.routes, e.WorkspaceID); route.Ledger != nil && !outage.IsStale(e, w.s.now()) {
 			workspaces[e.WorkspaceID] = true
 		}
 		return nil
@@ -54,6 +56,10 @@ func (w *worker) sweepUntilStalled(ctx context.Context, workspace string) {
 	begin, _ := stop.(int64)
 	route, timeouts := w.s.routeOrDefault(workspace), 0
 	sweepOne := func(e Entry) (Sweep, error) {
+		if outage.IsStale(e, w.s.now()) {
+			return Sweep{}, nil
+		}
+
 		asked := w.s.clock.Elapsed()
 		done, err := w.s.sweepEntryByLedger(ctx, route, e)
 		timeouts++

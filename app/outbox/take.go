@@ -159,15 +159,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 		return nil, nil
 	}
 
-	j := &job{
-		s: s, route: route, lane: lane, entry: entry, action: action,
-		newAttempt: entry.Status == StatusPending, stopRenewing: func() {},
-	}
-	j.leasedAt.Store(int64(began))
-	j.lease = outbox.Lease{
-		Token: newToken(), Owner: s.owner, EntryID: entry.ID,
-		Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL,
-	}
+	j := s.newJob(route, entry, action, began, now)
 
 	// Even a receiver that ignores duplicates gets no resend while the last send is still running,
 	// or if the last send went to another receiver.
@@ -191,6 +183,20 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 		}
 	}
 	return j, w.PutLease(j.lease)
+}
+
+// newJob returns a job with a lease that is not stored yet. The lease begins at now, which is began on Clock.Elapsed.
+func (s *Service) newJob(route Route, entry Entry, action outbox.Action, began time.Duration, now time.Time) *job {
+	j := &job{
+		s: s, route: route, lane: entry.Lane(), entry: entry, action: action,
+		newAttempt: entry.Status == StatusPending, stopRenewing: func() {},
+	}
+	j.leasedAt.Store(int64(began))
+	j.lease = outbox.Lease{
+		Token: newToken(), Owner: s.owner, EntryID: entry.ID,
+		Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL,
+	}
+	return j
 }
 
 // nextAction returns the next action in a lane, and the full entry to which it applies. Heads holds

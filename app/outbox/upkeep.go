@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -18,6 +19,7 @@ type upkeep struct {
 	chores        *taskPool[string]      // by name; they wait for nothing but the store
 	hooks         *taskPool[outbox.Lane] // delivered hooks that have failed, or whose worker has died
 	restarts      *taskPool[string]      // of verifications, by workspace
+	staleChecks   *taskPool[string]      // by workspace
 	sweeps        *taskPool[string]      // by workspace
 	stalledSweeps *taskPool[string]      // likewise, for the workspaces in sweepStops
 	sweepStops    sync.Map               // by workspace, the Seq of the entry at which timeouts have stopped its last sweep
@@ -27,7 +29,7 @@ func newUpkeep(wg *sync.WaitGroup, slots int) *upkeep {
 	const chores = 3 // a slot for each name
 	return &upkeep{
 		chores: newTaskPool[string](wg, chores), hooks: newTaskPool[outbox.Lane](wg, slots), restarts: newTaskPool[string](wg, restartSlots),
-		sweeps: newTaskPool[string](wg, slots), stalledSweeps: newTaskPool[string](wg, slots),
+		sweeps: newTaskPool[string](wg, slots), stalledSweeps: newTaskPool[string](wg, slots), staleChecks: newTaskPool[string](wg, restartSlots),
 	}
 }
 
@@ -40,9 +42,9 @@ func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	if found.hasExpiredRecords || len(found.resumable) > 0 {
 		w.upkeep.chores.start(ctx, "tidy", func() { w.tidy(ctx, found) })
 	}
-	for _, workspace := range w.s.takeReconnected() {
-		if !w.upkeep.restarts.start(ctx, workspace, func() { w.restartVerifications(ctx, workspace) }) {
-			w.s.requeueReconnected(workspace)
+	for workspace, recovery := range w.s.takeRecoveries() {
+		if !w.upkeep.restarts.start(ctx, workspace, func() { w.restartVerifications(ctx, workspace, recovery) }) {
+			w.s.queueRecovery(workspace, recovery)
 		}
 	}
 	elapsed := w.s.clock.Elapsed()
@@ -76,12 +78,37 @@ func (w *worker) tidy(ctx context.Context, found scanResult) {
 	}
 }
 
-// restartVerifications restarts the verifications of a workspace that has reconnected.
-func (w *worker) restartVerifications(ctx context.Context, workspace string) {
-	if _, err := w.s.SweepWorkspaceUnverifiable(ctx, workspace); err != nil {
-		w.s.requeueReconnected(workspace) // the next tick tries again
+// restartVerifications restarts the verifications that a recovery covers. It leaves stale entries to checkStaleEntries.
+func (w *worker) restartVerifications(ctx context.Context, workspace string, recovery outage.Recovery) {
+	route := w.s.routeOrDefault(workspace)
+	var hasStale bool
+	_, err := w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
+		if !recovery.Covers(e.ID) {
+			return Sweep{}, nil
+		}
+		if outage.IsStale(e, w.s.now()) {
+			hasStale = true
+			return Sweep{}, nil
+		}
+
+		done, err := w.s.restartVerification(ctx, route, e)
+		if err != nil {
+			return Sweep{}, err
+		}
+		if done.Rearmed > 0 {
+			w.s.recordRestart(e, recovery)
+		}
+		return done, nil
+	})
+	if err != nil {
+		w.s.queueRecovery(workspace, recovery) // the next tick tries again
 		if ctx.Err() == nil {
 			w.s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
 		}
+		return
+	}
+
+	if hasStale {
+		w.upkeep.staleChecks.start(ctx, workspace, func() { w.checkStaleEntries(ctx, workspace, recovery) })
 	}
 }

@@ -17,8 +17,9 @@ func sweep(env *cli.Env) *cobra.Command {
 		Use:   "sweep WORKSPACE",
 		Short: "Recheck whether failed prompts arrived",
 		Long: `Recheck a workspace's failed prompts now: query the ledger, and verify those
-whose last send may have arrived. The worker does this every minute; use the
-command when a receiver has just come back.
+whose last send may have arrived. Use it when a receiver has just come back.
+Unlike the worker, it also resumes prompts that failed over a week ago, so
+dismiss those that you no longer want first.
 
 Standard error reports how many ledger queries failed, or that there is no
 ledger or verifier to ask.`,

@@ -1,0 +1,221 @@
+package outbox
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+const day = 24 * time.Hour
+
+// monthRoute says how the workers of a simulated month can resolve an unknown outcome.
+type monthRoute struct{ isIdempotent, hasVerifier, hasLedger bool }
+
+// monthCost counts the calls for the prompts that always fail.
+type monthCost struct{ sends, verifications, queries int }
+
+// monthReceiver is a receiver with outages. A prompt's text says how the receiver treats it:
+//
+//   - "healthy" and "unavailable" arrive unless it is down, and so does "hiccup", but at the second try;
+//   - "stored" arrives during an outage, and "dropped" does not, but the answers to both are lost;
+//   - "fails: crash" never gets an answer, and "fails: refusal" is always refused.
+type monthReceiver struct {
+	mu       sync.Mutex
+	isDown   bool
+	sends    map[string]int // by id
+	arrivals map[string]int // by id
+	cost     monthCost
+}
+
+func (m *monthReceiver) setDown(isDown bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.isDown = isDown
+}
+
+// pauseFor gives the calls of one tick a fixed order, so that the scheduler cannot change the counts.
+func pauseFor(e Entry) { <-time.After(time.Duration(e.Seq) * time.Microsecond) }
+
+func (m *monthReceiver) deliver(_ context.Context, _, session string, e Entry) error {
+	pauseFor(e)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.sends[e.ID]++
+	if strings.HasPrefix(session, "fails") {
+		m.cost.sends++
+	}
+
+	isFirst := m.sends[e.ID] == 1
+	switch {
+	case isFirst && e.Text == "stored":
+		m.arrivals[e.ID]++
+		return Ambiguous(errCut)
+	case isFirst && e.Text == "dropped", e.Text == "fails: crash":
+		return Ambiguous(errCut)
+	case m.isDown, isFirst && e.Text == "hiccup":
+		return Transient(errCut)
+	case e.Text == "fails: refusal":
+		return errCut
+	}
+	m.arrivals[e.ID]++
+	return nil
+}
+
+func (m *monthReceiver) verify(_ context.Context, _, session string, e Entry) Verdict {
+	pauseFor(e)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch {
+	case strings.HasPrefix(session, "fails"):
+		m.cost.verifications++
+		return VerdictInconclusive
+	case m.isDown:
+		return VerdictInconclusive
+	case m.arrivals[e.ID] > 0:
+		return VerdictDelivered
+	}
+	return VerdictAbsent
+}
+
+func (m *monthReceiver) query(_ context.Context, _, session, id string, _ uint32) (string, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if strings.HasPrefix(session, "fails") {
+		m.cost.queries++
+	}
+
+	switch {
+	case m.isDown:
+		return "", errCut
+	case m.arrivals[id] > 0:
+		return LedgerStateAdmitted, nil
+	}
+	return "", nil
+}
+
+// fateOf returns how often a prompt must have arrived at the end of the month, and whether it is still in the outbox.
+// Release 0.11.0 has the same results.
+func (route monthRoute) fateOf(text string) (arrivals int, isLeft bool) {
+	canResolve := route.isIdempotent || route.hasVerifier
+	switch {
+	case strings.HasPrefix(text, "fails"), text == "dropped" && !canResolve, text == "unavailable" && !route.hasLedger:
+		return 0, true
+	case text == "stored" && route.isIdempotent:
+		return 2, false
+	case text == "stored":
+		return 1, !canResolve && !route.hasLedger
+	}
+	return 1, false
+}
+
+// startMonthWorkers starts two workers whose ticks alternate, so that a seed decides which of them gets a prompt.
+// Their rounds of verifications end between two sweeps, because a sweep would skip a prompt that is being verified.
+func (r *rig) startMonthWorkers(route monthRoute, receiver *monthReceiver) (stop func()) {
+	const tick = 20 * time.Minute
+	start := func() func() {
+		s, err := New(Options{
+			Store: r.other(), Routes: []Route{{Idempotent: route.isIdempotent}},
+			Config: Config{Tick: tick, ParkedSweepInterval: day, DedupeTTL: time.Second, MaxVerifyAttempts: 12},
+		})
+		r.must(err)
+		if route.hasVerifier {
+			s.SetVerifier(receiver.verify)
+		}
+		if route.hasLedger {
+			s.SetLedgerProbe(receiver.query)
+		}
+		defer wait(tick / 2)
+		return r.runBy(s, receiver.deliver)
+	}
+
+	stopFirst, stopSecond := start(), start()
+	wait(time.Minute)
+	return func() {
+		stopFirst()
+		stopSecond()
+	}
+}
+
+// playMonth runs three periods of ten days. Each has new prompts that always fail, and then an outage of up to six days.
+func (r *rig) playMonth(seed uint64, route monthRoute, healthyPerDay int) monthCost {
+	receiver := &monthReceiver{sends: map[string]int{}, arrivals: map[string]int{}}
+	stop := r.startMonthWorkers(route, receiver)
+
+	client, texts := r.service(Options{}), map[string]string{}
+	accept := func(batch ...string) {
+		for _, text := range batch {
+			session := fmt.Sprintf("%.5s-%d", text, len(texts))
+			texts[r.accept(client, session, text)] = text
+		}
+	}
+	serve := func(days int) {
+		for n := range days * healthyPerDay {
+			if n%25 == 7 {
+				accept("hiccup")
+			} else {
+				accept("healthy")
+			}
+			wait(day / time.Duration(healthyPerDay))
+		}
+	}
+
+	dice := rand.New(rand.NewPCG(seed, 0))
+	for range 3 {
+		serve(1)
+		accept("fails: crash", "fails: crash", "fails: refusal")
+		serve(1)
+
+		outageDays := 1 + dice.IntN(6)
+		receiver.setDown(true)
+		accept([]string{"dropped", "stored", "unavailable"}[:1+dice.IntN(3)]...)
+		wait(time.Duration(outageDays) * day)
+		receiver.setDown(false)
+		serve(8 - outageDays)
+	}
+	wait(time.Hour)
+	stop()
+
+	entries, err := client.List(r.Context(), "", "")
+	r.must(err)
+	left := map[string]bool{}
+	for _, e := range entries {
+		left[e.ID] = true
+	}
+	for id, text := range texts {
+		if arrivals, isLeft := route.fateOf(text); receiver.arrivals[id] != arrivals || left[id] != isLeft {
+			r.Errorf("the prompt %q has %d arrivals, want %d; left in the outbox: %t", text, receiver.arrivals[id], arrivals, left[id])
+		}
+	}
+	return receiver.cost
+}
+
+// Rules: OUT-14.8, OUT-14.9, OUT-14.10
+func TestAMonthOfTrafficGivesFailingPromptsNoMoreAttempts(t *testing.T) {
+	short.Skip(t)
+	for name, route := range map[string]monthRoute{
+		"plain":               {},
+		"idempotent":          {isIdempotent: true},
+		"verifier":            {hasVerifier: true},
+		"ledger":              {hasLedger: true},
+		"verifier and ledger": {hasVerifier: true, hasLedger: true},
+	} {
+		for seed := range uint64(2) {
+			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) {
+				var quiet, busy monthCost
+				bubble(t, func(r *rig) { quiet = r.playMonth(seed, route, 15) })
+				bubble(t, func(r *rig) { busy = r.playMonth(seed, route, 150) })
+
+				t.Logf("quiet: %+v, busy: %+v", quiet, busy)
+				if busy.sends > quiet.sends || busy.verifications > quiet.verifications || busy.queries > quiet.queries {
+					t.Error("ten times the traffic causes more calls for the failing prompts")
+				}
+			})
+		}
+	}
+}
