@@ -90,27 +90,34 @@ func readTaskQueue(r txn.Reader, name string, now int64) (queue tasks.Queue, _ e
 		return queue, err
 	}
 
-	queue.Jobs, err = readTaskJobs(r, sub, items, now)
+	jobs, activeAt, err := readTaskJobs(r, sub, items, now)
+	if err != nil {
+		return queue, err
+	}
+	queue.Jobs = jobs
+	queue.IdleFor = now - activeAt
 	for i := range queue.Jobs {
 		queue.Jobs[i].Number = numbers[i]
 	}
-	return queue, err
+	return queue, nil
 }
 
-func readTaskJobs(r txn.Reader, sub inbox.Subscription, items []inbox.Item, now int64) (jobs []tasks.Job, _ error) {
+// readTaskJobs returns the jobs of items, and the Unix second at which the last of them was active.
+func readTaskJobs(r txn.Reader, sub inbox.Subscription, items []inbox.Item, now int64) (jobs []tasks.Job, activeAt int64, _ error) {
 	for batch := range slices.Chunk(items, txn.BatchItems) {
 		claims, err := readClaims(r, batch)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		for _, item := range batch {
 			facts := claims[claimKey{sub.Name, item.ID}]
 			facts.Subscription, facts.Item, facts.Now = sub, item, now
 			key, _ := tasks.KeyOf(item.Key)
 			jobs = append(jobs, tasks.Job{ID: item.ID, Key: key, State: facts.State()})
+			activeAt = max(activeAt, facts.ActiveAt())
 		}
 	}
-	return jobs, nil
+	return jobs, activeAt, nil
 }
 
 // SyncTasks implements [private.TaskFiles].

@@ -83,6 +83,7 @@ type Queue struct {
 	Owner   Owner
 	Version int64 // of the owner's state; 0 for none
 	Jobs    []Job // ascending
+	IdleFor int64 // seconds since a job was last published, started or finished
 	IsInUse bool  // a subscription or a queue has the name
 }
 
@@ -102,6 +103,13 @@ type Claim struct {
 	// These describe the queue's owner on this machine.
 	IsSameFile, IsFileGone, IsProjectGone bool
 }
+
+// abandonedAge is the number of idle seconds after which a queue without a file counts as abandoned.
+const abandonedAge = 30 * 24 * 3600
+
+// IsAbandoned reports whether the queue's file is gone, and its jobs are so old that an equal task in another file is
+// new work (TASK-2.4).
+func (c Claim) IsAbandoned() bool { return c.IsFileGone && c.Queue.IdleFor >= abandonedAge }
 
 // Conflict is the reason why a runner may not use a queue.
 type Conflict uint8

@@ -64,3 +64,11 @@ func TestEachPathHasAValidNameOfItsOwn(t *testing.T) {
 		seen[name] = true
 	}
 }
+
+// Rules: TASK-2.4
+func TestAnIdleQueueWithoutAFileIsAbandoned(t *testing.T) {
+	check := table.Of(t, Claim{Queue: Queue{IdleFor: 30 * 24 * 3600}, IsFileGone: true}, Claim.IsAbandoned)
+	check("idle for 30 days", true, nil)
+	check("a second less", false, func(c *Claim) { c.Queue.IdleFor-- })
+	check("its file exists", false, func(c *Claim) { c.IsFileGone = false })
+}

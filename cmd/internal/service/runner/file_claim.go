@@ -104,6 +104,9 @@ func (o Options) findQueueOfCopy(ctx context.Context, in *app.Inbox, claimant ta
 		if err != nil {
 			return "", claim, err
 		}
+		if o.claimTo(queue, claimant).IsAbandoned() {
+			continue
+		}
 		if queue.IsReadOtherwise(o.File.List) || tasks.ShareAny(o.File.Tasks, queue.Jobs) {
 			return name, claim, nil
 		}
