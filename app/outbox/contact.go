@@ -34,10 +34,7 @@ func (s *Service) queueRecovery(workspace string, recovery outage.Recovery) {
 	if s.recoveries == nil {
 		s.recoveries = map[string]outage.Recovery{}
 	}
-
-	queued := s.recoveries[workspace]
-	queued.Add(recovery)
-	s.recoveries[workspace] = queued
+	s.recoveries[workspace] = s.recoveries[workspace].Plus(recovery)
 }
 
 // takeRecoveries removes the queued recoveries, and returns them by workspace.

@@ -113,7 +113,7 @@ func (s *Service) takeLaneOf(w storage.LaneWriter, route Route, id string) (*job
 func (j *job) verifyStale(ctx context.Context) (Sweep, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	j.stopRenewing = j.renewLease(cancel, cancel)
+	j.stopRenewing = j.renewLease(cancel, cancel) //nolint:contextcheck // the lease must last until the result is stored
 	defer j.stopRenewing()
 
 	verdict, _ := j.callVerifier(ctx) // the error only explains an inconclusive verdict

@@ -38,14 +38,15 @@ func (r Recovery) Covers(id string) bool { return r.CoversAll() || r.Suspects[id
 // IsEmpty reports whether the recovery concerns no prompt.
 func (r Recovery) IsEmpty() bool { return !r.CoversAll() && len(r.Suspects) == 0 }
 
-// Add extends the recovery by another.
-func (r *Recovery) Add(other Recovery) {
+// Plus returns a recovery that covers both. Like append, it may reuse the storage of r.
+func (r Recovery) Plus(other Recovery) Recovery {
 	r.IsFirstContact = r.IsFirstContact || other.IsFirstContact
 	r.EndsOutage = r.EndsOutage || other.EndsOutage
 	if r.Suspects == nil {
 		r.Suspects = map[string]bool{}
 	}
 	maps.Copy(r.Suspects, other.Suspects)
+	return r
 }
 
 // Receiver is what one worker has seen of a workspace's receiver. It is not safe for concurrent use.

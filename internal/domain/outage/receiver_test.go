@@ -59,6 +59,7 @@ func play(events string) string {
 
 // Rules: OUT-14.8, OUT-14.9
 func TestOnlyAnOutageRestartsOtherPrompts(t *testing.T) {
+	//nolint:dupword // events repeat
 	for _, row := range []struct{ events, want string }{
 		{"ok ok", "first"},
 		{"found", "first"},
