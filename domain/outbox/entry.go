@@ -51,13 +51,13 @@ type Entry struct {
 	AcceptedAt      time.Time       `json:"acceptedAt"`
 
 	Status         string    `json:"status"`
-	Reason         string    `json:"reason,omitempty"`    // why it is parked or in error, or that it waits for a turn to end
-	LastError      string    `json:"lastError,omitempty"` // at most MaxErrorBytes, in one line
-	Unknown        bool      `json:"unknown,omitempty"`   // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
-	Attempts       int       `json:"attempts"`            // failed sends since the last retry
-	AttemptNo      int       `json:"attemptNo"`           // the number of the last send; never decreases
-	FailedNo       int       `json:"failedNo,omitempty"`  // number of the last send that has certainly failed
-	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`
+	Reason         string    `json:"reason,omitempty"`         // why it is parked or in error, or that it waits for a turn to end
+	LastError      string    `json:"lastError,omitempty"`      // at most MaxErrorBytes, in one line
+	Unknown        bool      `json:"unknown,omitempty"`        // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
+	Attempts       int       `json:"attempts"`                 // failed sends since the last retry
+	AttemptNo      int       `json:"attemptNo"`                // the number of the last send; never decreases
+	FailedNo       int       `json:"failedNo,omitempty"`       // number of the last send that has certainly failed
+	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began, or the wait for a turn to end
 	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
 	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
 	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent or verified before this time; zero means now

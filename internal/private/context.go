@@ -11,16 +11,17 @@ import (
 )
 
 type (
-	urgentKey    struct{}
-	innerKey     struct{}
-	warningsKey  struct{}
-	cutKey       struct{}
-	notesKey     struct{}
-	allowanceKey struct{}
-	cleanupKey   struct{}
-	boundsKey    struct{}
-	quietKey     struct{}
-	scanKey      struct{}
+	urgentKey     struct{}
+	innerKey      struct{}
+	warningsKey   struct{}
+	cutKey        struct{}
+	notesKey      struct{}
+	allowanceKey  struct{}
+	cleanupKey    struct{}
+	boundsKey     struct{}
+	quietKey      struct{}
+	scanKey       struct{}
+	newestMailKey struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -174,6 +175,15 @@ func BoundReporter(ctx context.Context) func(subscription, subscriber string) {
 	report, _ := ctx.Value(boundsKey{}).(func(string, string))
 	return report
 }
+
+// WithNewestMailFirst makes OpenMail with the returned context treat a question whose sender no longer waits like
+// other mail. Screens need that order, and the released one must stay for programs (WEB-2.2).
+func WithNewestMailFirst(ctx context.Context) context.Context {
+	return context.WithValue(ctx, newestMailKey{}, true)
+}
+
+// IsNewestMailFirst reports whether ctx comes from [WithNewestMailFirst].
+func IsNewestMailFirst(ctx context.Context) bool { return ctx.Value(newestMailKey{}) != nil }
 
 // WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an
 // application's database, *cleanup is set to a function that removes the inbox's rows from there (LIB-9.4).

@@ -66,14 +66,14 @@ type Progress struct {
 }
 
 // JobSubscriptions returns the subscriptions that lease from a queue with items or scheduled messages. Those with
-// unfinished jobs come first.
+// waiting or running jobs come first, and then those with the newest dead letters.
 func JobSubscriptions(all app.Overview) []app.SubscriptionStatus {
 	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub app.SubscriptionStatus) bool {
 		_, hasItems := slices.BinarySearchFunc(all.Queues, sub.Queue, func(q app.QueueStatus, name string) int { return cmp.Compare(q.Queue, name) })
 		return !hasItems || !tracking.GrantsLeases(sub.Rules)
 	})
-	rank := func(sub app.SubscriptionStatus) int64 { return min(1, sub.Unread+sub.Leased+sub.Parked) }
-	slices.SortStableFunc(subs, func(a, b app.SubscriptionStatus) int { return cmp.Compare(rank(b), rank(a)) })
+	rank := func(sub app.SubscriptionStatus) int64 { return min(1, sub.Unread+sub.Leased) }
+	slices.SortStableFunc(subs, func(a, b app.SubscriptionStatus) int { return cmp.Or(cmp.Compare(rank(b), rank(a)), byLastDeath(a, b)) })
 	return subs
 }
 

@@ -20,6 +20,9 @@ func UndeliveredFindings(survey *prompts.Survey) (findings []Finding) {
 			if isAlike {
 				count, workspaces = count+g.Count, workspaces+1
 			}
+			if isAlike && g.State.IsGivenUp() && g.Example.Seq > first.Example.Seq {
+				first = g
+			}
 			return isAlike
 		})
 		findings = append(findings, troubleFinding(survey, first, count, workspaces))
@@ -45,6 +48,8 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 		f.Text = subject + " could not be delivered"
 	case prompts.MayHaveArrived, prompts.Unconfirmed:
 		f.Text = subject + " may or may not have arrived"
+	case prompts.LongTurn:
+		f.Text = "an unfinished turn has held up " + subject + " for at least an hour; the agent may need an answer in opencode"
 	case prompts.Unreadable:
 		f.Text = subject + " cannot be read"
 	case prompts.Retrying:

@@ -24,6 +24,9 @@ const maxRows = 50
 // maxDead is how many dead letters get a row of their own.
 const maxDead = 20
 
+// maxPrompts is how many prompts in error get a row of their own.
+const maxPrompts = 5
+
 // homeData is what the home page shows.
 type homeData struct {
 	Letters    []app.Letter
@@ -128,7 +131,8 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 		return err
 	}
 	if state.Stopped > 0 {
-		if data.Prompts, err = s.OutboxView().List(r.Context(), state.Outbox, storage.EntryQuery{Status: outbox.StatusError, Limit: 5}); err != nil {
+		newest := storage.EntryQuery{Status: outbox.StatusError, AfterSeq: state.Outbox.BeforeNewestErrors(maxPrompts), Limit: maxPrompts}
+		if data.Prompts, err = s.OutboxView().List(r.Context(), state.Outbox, newest); err != nil {
 			return err
 		}
 	}
@@ -170,7 +174,7 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 			list = &d.Alarms
 		case finding.About == service.AboutDeadLetters:
 			count = finding.Subscription.Parked - shown[finding.Subscription.Subscription]
-		case finding.Trouble == prompts.Failed, finding.Trouble == prompts.MayHaveArrived:
+		case finding.Trouble.IsGivenUp():
 			count = finding.Prompts - shownPrompts[finding.Trouble]
 		case finding.Agent == s.Person: // the page already lists the person's messages
 			count = 0
@@ -196,10 +200,10 @@ func (d *homeData) AsideCount() int { return len(d.SetAside) + len(d.StopsAside)
 // readOpenMessages reads a page of the messages that wait for the person (WEB-2).
 func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {
 	d.Skip = int(min(queryInt(r, "skip"), math.MaxInt))
-	d.Letters, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
+	d.Letters, p.Open, err = s.ScreenMessages(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
 	if err == nil && d.Skip != 0 && len(d.Letters) == 0 { // all messages of this page are done, so show the first page
 		d.Skip = 0
-		d.Letters, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
+		d.Letters, p.Open, err = s.ScreenMessages(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
 	}
 
 	d.Total, d.Blocking, d.Closed = p.Open, service.Agenda{Messages: d.Letters}.BlockingCount(), map[string]bool{}
@@ -217,11 +221,14 @@ func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err er
 	return err
 }
 
-// deadLetters returns the dead letters that the home page lists: at most maxDead in all, and at
+// deadLetters returns the newest dead letters for the home page: at most maxDead in all, and at
 // most half as many from one subscription.
 func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadLetter, err error) {
-	for _, sub := range state.Subscriptions {
-		for _, lease := range sub.ParkedItems[:min(maxDead/2, len(sub.ParkedItems))] {
+	for _, sub := range service.WithDeadLetters(state.Subscriptions) {
+		newest := slices.SortedFunc(slices.Values(sub.ParkedItems), func(a, b inbox.Lease) int {
+			return cmp.Or(cmp.Compare(b.Until, a.Until), cmp.Compare(b.Item, a.Item))
+		})
+		for _, lease := range newest[:min(maxDead/2, len(newest))] {
 			if len(dead) == maxDead {
 				return dead, nil
 			}

@@ -49,7 +49,7 @@ func TestAllOpenMessagesAreCountedAndReachable(t *testing.T) {
 	r.must(err)
 	inOrder(t, fmt.Sprint(status.NeedsUser), "fixer has waited 5 minutes for ann: May I drop it?", "step 59", "57 more messages")
 	ended(false)
-	inOrder(t, r.get("/"), "and stopped waiting", "May I drop it?", "step 59")
+	inOrder(t, r.get("/?skip=59"), "step 0", "and stopped waiting", "May I drop it?", "the oldest")
 
 	_, to, header := r.ask("POST", "/do/ack", "as=ann&subscription=mail:ann&item=3&item=4")
 	inOrder(t, to+r.get(header.Get("Location")), "<title>(60) ", "Done with 2 messages.", "/do/undo", `value="3"`, `value="4"`, "Undo")

@@ -21,8 +21,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// maxSeries is the most subscribers, or queues of workers, that get time series of their own. With
-// more, only the totals are exported, because a monitoring system keeps every name forever.
+// maxSeries is the most subscribers, or queues of workers, that get time series of their own,
+// because a monitoring system keeps every name forever.
 const maxSeries = 200
 
 // metrics serves /metrics to a monitoring system that sends the token (WEB-8).
@@ -127,7 +127,10 @@ func (g *gauges) writeInbox(state app.Overview, backlogs []backlog.Backlog) {
 		dead, leases = dead+sub.Parked, leases+sub.Running
 	}
 	for _, b := range backlogs {
-		unread, oldest = unread+b.Unread, max(oldest, b.Age)
+		unread += b.Unread
+		if !b.AwaitsClosedSession() {
+			oldest = max(oldest, b.Age)
+		}
 		if b.IsBound {
 			isBound = 1
 		}
@@ -138,7 +141,7 @@ func (g *gauges) writeInbox(state app.Overview, backlogs []backlog.Backlog) {
 	g.writeSingle("leases", "Items that a subscriber holds now.", leases)
 	g.writeSingle("subscribers", "Subscribers.", int64(len(state.Agents)))
 	g.writeSingle("unread_items", "Unread items, without those that have expired or that filters reject. One that workers share counts once.", unread)
-	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
+	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0. It skips the subscriptions of closed sessions, but not their mail or shared jobs.", oldest)
 	g.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a pull may skip some of the items.", isBound)
 	g.writeQueues(state.Subscriptions)
 
@@ -167,19 +170,32 @@ func (g *gauges) writeQueues(subscriptions []app.SubscriptionStatus) {
 		}
 	}
 
-	if len(running) > maxSeries {
-		return
-	}
 	queues := slices.Sorted(maps.Keys(running))
-	g.declareGauge("queue_running_jobs", "Items of a queue that workers hold now, without those that wait for a retry.")
-	for _, queue := range queues {
-		g.writeLabelled("queue_running_jobs", "queue", queue, running[queue])
+	if len(queues) > maxSeries {
+		queues = queuesWithNewestDeadLetters(subscriptions)
+	} else {
+		g.declareGauge("queue_running_jobs", "Items of a queue that workers hold now, without those that wait for a retry.")
+		for _, queue := range queues {
+			g.writeLabelled("queue_running_jobs", "queue", queue, running[queue])
+		}
 	}
 
 	g.declareGauge("queue_dead_letters", "Items of a queue on which every attempt failed.")
 	for _, queue := range queues {
 		g.writeLabelled("queue_dead_letters", "queue", queue, dead[queue])
 	}
+}
+
+// queuesWithNewestDeadLetters returns the sorted names of up to maxSeries queues.
+func queuesWithNewestDeadLetters(subscriptions []app.SubscriptionStatus) []string {
+	chosen := map[string]bool{}
+	for _, sub := range service.WithDeadLetters(subscriptions) {
+		if len(chosen) == maxSeries {
+			break
+		}
+		chosen[sub.Queue] = true
+	}
+	return slices.Sorted(maps.Keys(chosen))
 }
 
 func (g *gauges) writeOutbox(prompts outbox.Status, now time.Time) {

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // figures parses the text format of Prometheus. Each value comes after the type of its gauge.
@@ -150,5 +151,14 @@ func TestMetricsShowAStuckOutbox(t *testing.T) {
 	})
 	if diff := cmp.Diff(want, figures(t, stuck.String())); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// Rules: WEB-8.5
+func TestOnlyTheOldestAgeSkipsAClosedSession(t *testing.T) {
+	var all gauges
+	all.writeInbox(app.Overview{}, []backlog.Backlog{{NextAt: inbox.Suspended, Unread: 2, Age: 9000}, {Unread: 1, Age: 60}})
+	if got := figures(t, all.String()); got["unread_items "] != 3 || got["oldest_unread_seconds "] != 60 {
+		t.Error(got)
 	}
 }

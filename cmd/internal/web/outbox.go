@@ -23,11 +23,12 @@ type outboxData struct {
 	Worker       string // the command that sends prompts
 }
 
-// promptGroup holds the oldest prompts that have one status.
+// promptGroup holds some of the prompts that have one status, in the order of their acceptance.
 type promptGroup struct {
 	Status, Title string
 	Count         int64
 	Prompts       []service.DiagnosedPrompt
+	OmitsOlder    bool  // Prompts has only the newest
 	Next          int64 // the sequence number of the last prompt if more follow; else 0
 }
 
@@ -41,7 +42,7 @@ type troubleRow struct {
 type stepRow struct{ Text, Command string }
 
 // fewRows is how many prompts of each status the page shows unless one status is selected.
-const fewRows = 20
+const fewRows = prompts.MaxNewestErrors
 
 func (s *server) fillOutbox(r *http.Request, p *page) error {
 	p.Title, p.NavEntry = "Outbox", "outbox"
@@ -81,10 +82,15 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 			continue
 		}
 
-		if g.Prompts, err = s.OutboxView().List(r.Context(), status.Survey, storage.EntryQuery{Status: g.Status, AfterSeq: after, Limit: rows}); err != nil {
+		query := storage.EntryQuery{Status: g.Status, AfterSeq: after, Limit: rows}
+		if only == "" && g.Status == outbox.StatusError { // these pile up, while the oldest of the others are next in line
+			query.AfterSeq = status.Survey.BeforeNewestErrors(rows)
+			g.OmitsOlder = query.AfterSeq > 0
+		}
+		if g.Prompts, err = s.OutboxView().List(r.Context(), status.Survey, query); err != nil {
 			return err
 		}
-		if n := len(g.Prompts); n == rows && int64(n) < g.Count {
+		if n := len(g.Prompts); n == rows && int64(n) < g.Count && !g.OmitsOlder {
 			g.Next = g.Prompts[n-1].Seq
 		}
 		data.Groups = append(data.Groups, g)

@@ -181,6 +181,7 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 }
 
 func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *snapshot, err error) {
+	status.SortForScreen()
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows, state.Left = queueRows(state), branchesLeft(&status)
 	state.LastWords = s.LastWords(status.Agents)

@@ -7,7 +7,8 @@ import (
 )
 
 // BusyReason is the Reason of a pending entry whose session was in a turn when a worker last asked. The
-// entry's NextAttemptAt is the time of that answer, so the entry stays due (OUT-23.3).
+// entry's NextAttemptAt is the time of that answer, so the entry stays due. Its LastAttemptAt is when
+// the wait began (OUT-23.3).
 const BusyReason = "the agent has not finished its turn"
 
 // renewalInterval is how often a worker stores that a turn still goes on.
@@ -25,12 +26,24 @@ func BeginsTurn(e outbox.Entry) bool { return e.Status == outbox.StatusPending }
 // MarkBusy returns a pending entry with the record that its session is in a turn. The server has answered,
 // so an earlier outage is forgotten.
 func MarkBusy(e outbox.Entry, now time.Time) outbox.Entry {
+	if WaitForTurn(e, now) <= 0 {
+		e.LastAttemptAt = now
+	}
 	e.Reason, e.NextAttemptAt = BusyReason, now
 	e.TransientFails = 0
 	if e.Attempts == 0 {
 		e.LastError = ""
 	}
 	return e
+}
+
+// WaitForTurn returns how long a marked entry has waited as the first of its lane. It is 0 without a mark, and for a
+// mark of an earlier release, which stored no beginning.
+func WaitForTurn(e outbox.Entry, now time.Time) time.Duration {
+	if e.Reason != BusyReason || e.LastAttemptAt.IsZero() {
+		return 0
+	}
+	return now.Sub(e.LastAttemptAt)
 }
 
 // Unmarked returns an entry without the record of MarkBusy.

@@ -41,3 +41,17 @@ func TestMarkEndsAnOutageButKeepsFailedSends(t *testing.T) {
 		t.Errorf("another reason became %q", e.Reason)
 	}
 }
+
+// Rules: OUT-23.7
+func TestTheWaitForATurnBeginsWithItsFirstMark(t *testing.T) {
+	began := time.Unix(1_000_000, 0)
+	waitAfterNextMark := func(e outbox.Entry) time.Duration {
+		return WaitForTurn(MarkBusy(e, began.Add(time.Hour)), began.Add(2*time.Hour))
+	}
+
+	check := table.Of(t, MarkBusy(outbox.Entry{}, began), waitAfterNextMark)
+	check("the mark is renewed", 2*time.Hour, nil)
+	check("a send has removed the mark", time.Hour, func(e *outbox.Entry) { *e = Unmarked(*e) })
+	check("an earlier release made the mark", time.Hour, func(e *outbox.Entry) { e.LastAttemptAt = time.Time{} })
+	check("its clock was ahead", time.Hour, func(e *outbox.Entry) { e.LastAttemptAt = began.Add(9 * time.Hour) })
+}

@@ -47,7 +47,7 @@ type screen struct {
 // statusText returns the status for a terminal. It fits on one screen, unless all is set, which adds
 // sessions, subscriptions and leases.
 func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool) (string, error) {
-	status, err := s.Status(ctx, personName(env))
+	status, err := s.ScreenStatus(ctx, personName(env))
 	if err != nil {
 		return "", err
 	}

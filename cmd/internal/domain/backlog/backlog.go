@@ -42,6 +42,13 @@ const (
 // IsShared reports whether all subscribers of the subscription have this backlog together.
 func (b Backlog) IsShared() bool { return b.Subscription.Rules.Share == inbox.One }
 
+// AwaitsClosedSession reports whether the backlog matters only if a closed session is resumed. Jobs and messages matter
+// anyway, because their senders expect a result.
+func (b Backlog) AwaitsClosedSession() bool {
+	isMailbox := inbox.MailboxOwner(b.Subscription.Rules.Queue) != ""
+	return b.NextAt == inbox.Suspended && !b.IsShared() && !isMailbox
+}
+
 // StandingAt judges the backlog at a Unix second. A pause is reported in its place, and sessions manage branch subscriptions.
 func (b Backlog) StandingAt(now int64) Standing {
 	switch {

@@ -1,6 +1,7 @@
 package backlog
 
 import (
+	"math"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -53,5 +54,23 @@ func TestWhichBacklogDefeatsALimitOfOneItem(t *testing.T) {
 
 	if lateBacklog().DefeatsLimit(0) {
 		t.Error("0 is taken for a limit")
+	}
+}
+
+// Rules: WEB-8.5
+func TestOnlyItsOwnSubscriptionsAwaitAClosedSession(t *testing.T) {
+	check := table.Of(t, Backlog{NextAt: inbox.Suspended}, Backlog.AwaitsClosedSession)
+	check("its own subscription", true, nil)
+	check("the session is open", false, func(b *Backlog) { b.NextAt = 0 })
+	check("shared jobs", false, func(b *Backlog) { b.Subscription.Rules.Share = inbox.One })
+	check("its mailbox", false, func(b *Backlog) { b.Subscription.Rules.Queue = "mail:fixer" })
+}
+
+// Rules: SEE-1.16
+func TestUnlistedDeadLettersCountAsNew(t *testing.T) {
+	for count, want := range map[int64]int64{2: 9, 3: math.MaxInt64} {
+		if got := LastDeath([]inbox.Lease{{Until: 9}, {Until: 5}}, count); got != want {
+			t.Errorf("with %d dead letters: got %d, want %d", count, got, want)
+		}
 	}
 }

@@ -23,7 +23,7 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 			return fmt.Sprintf("the worker %s has died or stalled", lease.Owner)
 		}
 		return "its send was interrupted"
-	case AwaitsTurn:
+	case AwaitsTurn, LongTurn:
 		return e.Reason
 	case Delivered, Sending:
 		return ""

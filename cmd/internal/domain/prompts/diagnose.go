@@ -35,6 +35,7 @@ const (
 	NoWorker       State = "no worker"
 	NoRoute        State = "no route"
 	Overdue        State = "overdue"
+	LongTurn       State = "long turn"
 	Parked         State = "parked"
 	ParkedInDoubt  State = "parked, in doubt"
 	Unreadable     State = "unreadable"
@@ -44,6 +45,9 @@ const (
 // Word returns the state as screens show it. They call a parked workspace "paused", so that nobody takes its prompts
 // for dead letters.
 func (s State) Word() string { return strings.Replace(string(s), string(Parked), "paused", 1) }
+
+// IsGivenUp reports whether the worker has left the prompt to the user.
+func (s State) IsGivenUp() bool { return s == Failed || s == MayHaveArrived }
 
 // Urgency says whether somebody has to act.
 type Urgency uint8
@@ -62,6 +66,8 @@ const (
 	outageTries = 5
 	// unconfirmedTries is the same for verifications without a clear answer, and takes nine minutes.
 	unconfirmedTries = 10
+	// longTurnTime is how long a prompt waits for one turn to end before that needs the user.
+	longTurnTime = time.Hour
 	// pickupTime is how long a worker with routes of its own gets to take a prompt.
 	pickupTime = 5 * time.Second
 )
@@ -128,6 +134,9 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 		return Queued, Fine
 	}
 	if s.awaitsTurn(e) {
+		if lanes.WaitForTurn(e, s.Now) >= longTurnTime {
+			return LongTurn, Stuck
+		}
 		return AwaitsTurn, Fine
 	}
 

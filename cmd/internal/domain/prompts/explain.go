@@ -12,6 +12,8 @@ func (s *Survey) Explain(e outbox.Entry) string {
 		return "Its receiver has accepted it."
 	case AwaitsTurn:
 		return "It waits until the session's agent has finished its turn."
+	case LongTurn:
+		return "It has waited at least an hour for the agent to finish its turn. " + longTurnAdvice(e)
 	case Failed:
 		return "It is not sent again until you run outbox retry. outbox dismiss deletes it."
 	case MayHaveArrived:

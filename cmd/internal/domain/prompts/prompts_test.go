@@ -215,7 +215,7 @@ func TestCommonTroubleHidesNoOther(t *testing.T) {
 		}
 		return text
 	}
-	if got := picked(); got != "w0 failed 25; w1 failed 25; w0 session full 1; idle parked 0; " {
+	if got := picked(); got != "w8 failed 25; w9 failed 25; w0 session full 1; idle parked 0; " {
 		t.Error(got)
 	}
 	s.Add(outbox.Entry{WorkspaceID: "w0", SessionID: "s", Status: outbox.StatusError})

@@ -49,12 +49,29 @@ func (s *Survey) stepsFor(e outbox.Entry, state State) []Step {
 		return []Step{step("No configured route matches this workspace. If its name is right, add one under outbox.routes, and restart the worker:", "run")}
 	case Overdue:
 		return []Step{s.workerStep(e, "The worker has stopped, is too busy, or has no route for this workspace. Check its log, or start another")}
+	case LongTurn:
+		return []Step{{Text: "The turn has lasted at least an hour. " + longTurnAdvice(e)}}
 	case Retrying:
 		return s.retrySteps(e, fmt.Sprintf("Sending has failed %s. Check the receiver.", times(e.Attempts+e.TransientFails)))
 	case Unconfirmed:
 		return s.retrySteps(e, fmt.Sprintf("The worker has tried %s to confirm the last send. Check the receiver and its verifier.", times(e.VerifyAttempts)))
 	}
 	return nil
+}
+
+func longTurnAdvice(e outbox.Entry) string {
+	return "Open the session " + e.SessionID + " in opencode. If it asks a question or needs a permission, answer it. If it hangs, abort the turn."
+}
+
+// oldFailureSteps warns if retrying a group would also send prompts that their sessions may no longer want.
+func (s *Survey) oldFailureSteps(g Group) []Step {
+	const day, leastDays = 24 * time.Hour, 2
+	days := int(s.Now.Sub(g.OldestAt) / day)
+	if g.State != Failed || days < leastDays {
+		return nil
+	}
+	text := fmt.Sprintf("The oldest prompt is %d days old. Before you retry, dismiss any that are out of date:", days)
+	return []Step{step(text, "list").withNames(g.Example.WorkspaceID)}
 }
 
 func times(n int) string {
@@ -123,7 +140,7 @@ func lookupSteps(g Group) []Step {
 	case g.State != MayHaveArrived:
 		return nil
 	case g.Count > 1:
-		return []Step{step("Decide on one prompt at a time. To read the first:", "show", ShortID(g.Example.ID))}
+		return []Step{step("Decide on one prompt at a time. To read the newest:", "show", ShortID(g.Example.ID))}
 	}
 	return []Step{step("To read the prompt:", "show", ShortID(g.Example.ID))}
 }

@@ -39,7 +39,8 @@ type Survey struct {
 	inDoubt    map[string]bool // has each workspace with prompts; true if one is parked in doubt
 	sessions   map[outbox.Lane]session
 	groups     map[groupKey]*Group
-	exceedsCap bool // a session has more prompts than Config.Cap
+	lastErrors []int64 // the Seq of the last prompts in error, ascending
+	exceedsCap bool    // a session has more prompts than Config.Cap
 }
 
 type session struct {
@@ -58,9 +59,13 @@ type groupKey struct {
 // Group is the prompts of a workspace that have the same trouble.
 type Group struct {
 	Diagnosis              // of Example
-	Example   outbox.Entry // the oldest of the most urgent; only its lane is set if the group is not about one prompt
+	Example   outbox.Entry // one of the most urgent (see addToGroup); only its lane is set if the group is not about one prompt
 	Count     int64        // prompts; for SessionFull, sessions
+	OldestAt  time.Time    // when the first of the prompts was accepted
 	DueSince  time.Time    // of Example
+
+	oldestSeq int64 // of the first of the most urgent prompts
+	newestSeq int64 // of the last prompt
 }
 
 // NewSurvey returns a survey that has seen no prompts.
@@ -114,6 +119,9 @@ func (s *Survey) Add(e outbox.Entry) {
 	s.exceedsCap = s.exceedsCap || lane.prompts > s.Config.Cap
 	s.inDoubt[e.WorkspaceID] = s.inDoubt[e.WorkspaceID] || s.isParkedInDoubt(e)
 
+	if e.Status == outbox.StatusError {
+		s.lastErrors = append(s.lastErrors[max(0, len(s.lastErrors)-MaxNewestErrors):], e.Seq)
+	}
 	if state, urgency := s.judge(e); urgency != Fine {
 		s.addToGroup(e, state, urgency)
 	}
@@ -122,18 +130,37 @@ func (s *Survey) Add(e outbox.Entry) {
 	}
 }
 
+// addToGroup counts a prompt in its group. Given-up prompts pile up, so the newest stands for them. Of prompts that
+// still wait, the oldest shows best how long the trouble has lasted.
 func (s *Survey) addToGroup(e outbox.Entry, state State, urgency Urgency) {
 	key := groupKey{e.WorkspaceID, state}
 	group := s.groups[key]
 	if group == nil {
-		group = &Group{}
+		group = &Group{OldestAt: e.AcceptedAt}
 		s.groups[key] = group
 	}
 	group.Count++
-	if urgency > group.Urgency {
+	group.newestSeq = e.Seq
+
+	isMoreUrgent := urgency > group.Urgency
+	if isMoreUrgent {
+		group.oldestSeq = e.Seq
+	}
+	if isMoreUrgent || state.IsGivenUp() {
 		e.Text, e.Model = "", nil
 		group.State, group.Urgency, group.Example, group.DueSince = state, urgency, e, dueSince(e)
 	}
+}
+
+// MaxNewestErrors is the highest count for [Survey.BeforeNewestErrors].
+const MaxNewestErrors = 20
+
+// BeforeNewestErrors returns the Seq after which only count prompts are in error, or 0 if no more than that are.
+func (s *Survey) BeforeNewestErrors(count int) int64 {
+	if len(s.lastErrors) <= count {
+		return 0
+	}
+	return s.lastErrors[len(s.lastErrors)-count-1]
 }
 
 // HasParkedInDoubt reports whether unparking a workspace may send a prompt that has already arrived.
@@ -156,7 +183,7 @@ func (s *Survey) Groups() []Group {
 		switch {
 		case group.State != SessionFull:
 			group.Diagnosis = s.Diagnose(group.Example)
-			group.Steps = append(lookupSteps(group), group.Steps...)
+			group.Steps = slices.Concat(lookupSteps(group), s.oldFailureSteps(group), group.Steps)
 		case isCapUnknown:
 			continue
 		default:
@@ -174,18 +201,25 @@ func (s *Survey) Groups() []Group {
 	}
 
 	slices.SortFunc(groups, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(b.Urgency, a.Urgency), cmp.Compare(a.Example.Seq, b.Example.Seq), cmp.Compare(a.Example.WorkspaceID, b.Example.WorkspaceID))
+		return cmp.Or(cmp.Compare(b.Urgency, a.Urgency), cmp.Compare(a.oldestSeq, b.oldestSeq), cmp.Compare(a.Example.WorkspaceID, b.Example.WorkspaceID))
 	})
 	return groups
 }
 
 // Pick returns up to limit of the groups, in their order. The troubles take turns, so that one that
-// affects many workspaces hides no other.
+// affects many workspaces hides no other. Of equally urgent groups, those with the newest prompts are chosen.
 func Pick(groups []Group, limit int) (picked []Group) {
 	turns, order, seen := make([]int, len(groups)), make([]int, len(groups)), map[State]int{}
-	for i, group := range groups {
-		turns[i], order[i] = seen[group.State], i
-		seen[group.State]++
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(groups[b].Urgency, groups[a].Urgency), cmp.Compare(groups[b].newestSeq, groups[a].newestSeq))
+	})
+
+	for _, i := range order {
+		turns[i] = seen[groups[i].State]
+		seen[groups[i].State]++
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
 	for _, i := range slices.Sorted(slices.Values(order[:min(limit, len(order))])) {

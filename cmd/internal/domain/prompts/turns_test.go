@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
-// Rules: OUT-23.3
-func TestAPromptThatAwaitsATurnIsNoTrouble(t *testing.T) {
+// Rules: OUT-23.3, OUT-23.7
+func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
 	marked := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusy(c.e, ago(seconds)) } }
 	waiting := lanes.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
 	for name, want := range map[string]struct {
@@ -17,7 +17,9 @@ func TestAPromptThatAwaitsATurnIsNoTrouble(t *testing.T) {
 		cause    string
 		sessions int64
 	}{
-		"a long turn":             {changes: []change{marked(59)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"almost an hour":          {changes: []change{marked(3599), marked(0)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"an hour":                 {changes: []change{marked(3600), marked(0)}, state: LongTurn, cause: lanes.BusyReason, sessions: 1},
+		"after many other turns":  {changes: []change{marked(59)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
 		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
 		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, sessions: 1},
 		"the worker is gone":      {changes: []change{marked(100), seen(150)}, state: NoWorker},
