@@ -1,6 +1,6 @@
 # Tests against other people's real programs, which these targets install.
 
-.PHONY: peer-tools peers axe github gitlab hosts forges hosts-wine
+.PHONY: peer-tools peers axe github gitlab prometheus hosts forges hosts-wine
 
 PEERS ?= $(BIN)/peers
 
@@ -34,8 +34,20 @@ $(CLIENTS)/glab/bin/glab: PACKAGE := glab=1.91.0
 $(CLIENTS)/gh/bin/gh $(CLIENTS)/glab/bin/glab:
 	micromamba create --yes --quiet --always-copy -p "$(CLIENTS)/$(@F)" -c conda-forge $(PACKAGE)
 
-# What make axe, make github and make gitlab download.
-peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(WEBHOOKS) $(GLAB) $(filter $(CLIENTS)/%,$(GH))
+# PROMTOOL may name another promtool, by its full path.
+PROMTOOL ?= $(CLIENTS)/promtool/usr/bin/promtool
+
+# Debian 12 has promtool only in the package of the server. Installing that would start it, so this only unpacks it.
+$(CLIENTS)/promtool/usr/bin/promtool:
+	rm -rf "$(CLIENTS)/promtool" && mkdir -p "$(CLIENTS)/promtool"
+	cd "$(CLIENTS)/promtool" && { apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus; }
+	cd "$(CLIENTS)/promtool" && dpkg-deb --fsys-tarfile *.deb | tar -x ./usr/bin/promtool
+
+prometheus: $(PROMTOOL) ## check the metrics and the guide's alerts with Debian's promtool, which is unpacked into bin/peers
+	TUNDISH_TEST_PROMTOOL="$(PROMTOOL)" $(TEST) -count=1 -v -run TestPromtool ./cmd/internal/web
+
+# What make axe, make github, make gitlab and make prometheus download.
+peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(WEBHOOKS) $(GLAB) $(PROMTOOL) $(filter $(CLIENTS)/%,$(GH))
 
 # These long tests get answers that no short one gets, such as a cancelled check or a bot's review.
 SIMULATIONS := TestEachPullRequestOfASimulatedWeek|TestEveryPullRequestIsMerged|TestAUserWhoMerges|TestEachWayOfWorking|TestAHundredLeftPullRequests
