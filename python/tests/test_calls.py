@@ -124,9 +124,8 @@ def test_tasks_share_a_box(path: pathlib.Path) -> None:
             waiting = asyncio.create_task(first(60))
             tasks = [asyncio.create_task(box.publish("q", n)) for n in range(100)]
             await asyncio.sleep(0)
-            cancelled = set(random.sample(range(100), 30))
-            for n in cancelled:
-                tasks[n].cancel()
+            # On Python 3.15, a task whose answer came at once has finished by now, and cannot be cancelled.
+            cancelled = {n for n in random.sample(range(100), 30) if tasks[n].cancel()}
             done = await asyncio.gather(*tasks, return_exceptions=True)
             assert {n for n in range(100) if isinstance(done[n], asyncio.CancelledError)} == cancelled
             got = [await waiting]
