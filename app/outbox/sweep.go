@@ -122,7 +122,7 @@ func (s *Service) sweep(ctx context.Context, workspace string, afterSeq int64, s
 	}()
 	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace, Status: StatusError, AfterSeq: afterSeq}, func(e Entry) error {
 		done, err := sweepOne(e)
-		total.add(done)
+		total.add(done) // what was done before an error counts too
 		return err
 	})
 	return total, err

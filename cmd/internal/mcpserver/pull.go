@@ -50,7 +50,14 @@ If you mean to act on an item that others may get too, call ack with its id firs
 // caps the output so that the response stays within maxResponseBytes even if every byte needs
 // escaping.
 func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
+	if input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes {
+		return app.Pull{}, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+	}
 	who, err := s.identifyReader(ctx, input.As)
+	if err != nil {
+		return app.Pull{}, err
+	}
+
 	request := app.Pull{
 		Subscription: input.Subscription,
 		Due:          input.Subscription == "",
@@ -61,9 +68,6 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 	}
 
 	if input.MaxBytes != 0 {
-		if input.MaxBytes < inbox.MinMaxBytes {
-			return request, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
-		}
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
 	request.MaxBytes = min(request.MaxBytes, maxResponseBytes/maxEscapeBytes)
@@ -71,7 +75,7 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 	if s.deps.Program != nil {
 		request.Program = s.deps.Program(request.MaxBytes)
 	}
-	return request, err
+	return request, nil
 }
 
 // pull delivers the reader's items. A reader without subscriptions has nothing new. That is an error only if the
@@ -81,7 +85,7 @@ func (s *server) pull(ctx context.Context, request app.Pull, choosesName bool) *
 	text, err := s.runDelivery(ctx, func(d *delivery) error {
 		return s.withService(ctx, func(svc *service.Service) (err error) {
 			pulled, err = svc.Pull(ctx, request, d)
-			for _, skip := range pulled.Skipped {
+			for _, skip := range pulled.Skipped { // a failed pull reports them too
 				s.deps.Note("the subscription %s was skipped: %s", skip.Subscription, skip.Reason)
 			}
 			return err

@@ -132,7 +132,7 @@ func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _
 			return done, err
 		}
 		unparked, err := unparkInBatches(ctx, in, sub.Name, parked, unparkBatch)
-		done = append(done, unparked...)
+		done = append(done, unparked...) // including the batches that were committed before an error
 		if err != nil {
 			return done, err
 		}

@@ -18,11 +18,15 @@ import (
 // JobCounts counts the jobs of a subscription that leases (JOB-5).
 func (s *Service) JobCounts(ctx context.Context, subscription string) (progress.Counts, error) {
 	all, err := private.InboxOf(s.Inbox).CountJobs(ctx, []string{subscription}, progress.MaxCounted)
-	counts, exists := all[subscription]
-	if err == nil && !exists {
-		err = newMissingSubscriptionError(subscription)
+	if err != nil {
+		return all[subscription], err
 	}
-	return counts, err
+
+	counts, exists := all[subscription]
+	if !exists {
+		return counts, newMissingSubscriptionError(subscription)
+	}
+	return counts, nil
 }
 
 // HasOpenJobs reports whether a job of a subscription is running or waiting. It usually reads only a few rows.
@@ -47,6 +51,10 @@ func (s *Service) ReportIfFinished(ctx context.Context, subscription string) (is
 // finishedQueueEntries returns the stored reports for the notifier. They need no answer, so they are not on the agenda.
 func (s *Service) finishedQueueEntries(ctx context.Context) (entries []notify.Entry, _ error) {
 	states, err := s.Inbox.States(ctx, progress.LedgerPrefix)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, state := range states {
 		ledger := progress.ParseLedger(state.Data)
 		for _, report := range ledger.Reports {
@@ -56,7 +64,7 @@ func (s *Service) finishedQueueEntries(ctx context.Context) (entries []notify.En
 			})
 		}
 	}
-	return entries, err
+	return entries, nil
 }
 
 // Progress says how far a subscription has got with its jobs.
@@ -95,10 +103,14 @@ func (s *Service) ProgressOf(ctx context.Context, subs []app.SubscriptionStatus)
 		names[i] = sub.Subscription
 	}
 	byName, err := private.InboxOf(s.Inbox).CountJobs(ctx, names, limit)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, sub := range subs {
 		if counts, exists := byName[sub.Subscription]; exists {
 			all = append(all, Progress{Subscription: sub.Subscription, Queue: sub.Queue, Counts: counts})
 		}
 	}
-	return all, err
+	return all, nil
 }

@@ -131,8 +131,11 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 		return status, err
 	}
 	letters, total, err := s.WaitingMessages(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
+	if err != nil {
+		return status, err
+	}
 	status.prependMessages(letters, total, s.options.Now().Local())
-	return status, err
+	return status, nil
 }
 
 // StatusWithoutMessages is Status for a caller that lists the person's messages itself.

@@ -56,13 +56,17 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 			return err
 		}
 		queues, err := in.Queues(ctx)
+		if err != nil {
+			return err
+		}
+
 		for _, q := range queues {
 			if inbox.CheckSubscription(q.Queue) == nil && inbox.MailboxOwner(q.Queue) == "" {
 				c.ExampleQueue = q.Queue
 				break
 			}
 		}
-		return err
+		return nil
 	})
 	return c, err
 }

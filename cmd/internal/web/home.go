@@ -92,10 +92,14 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 // server's first snapshot no extra time.
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.snapshots.get(ctx, p.snapshotWait())
+	if err != nil {
+		return nil, err
+	}
+
 	if state != nil {
 		p.SnapshotAge = s.ageInSeconds(state.At)
 	}
-	return fillHeader(p, state), err
+	return fillHeader(p, state), nil
 }
 
 // fillHeader copies a snapshot's counts into the page, and returns the snapshot. For nil, it sets
@@ -142,6 +146,10 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 
 	s.addFindings(data, state, p)
 	blocking, err := s.BlockingQuestions(r.Context())
+	if err != nil {
+		return err
+	}
+
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
 	addLastWords(data.Agents, state, p)
 	queues := slices.DeleteFunc(slices.Clone(state.Rows), func(q queueRow) bool { return q.QueueStatus.Queue == inbox.WatchQueue })
@@ -151,7 +159,7 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 		s.StartLook(context.WithoutCancel(r.Context()))
 	}
 	p.Data = data
-	return err
+	return nil
 }
 
 // addFindings adds the snapshot's findings to the page, and counts them in d.Total. It omits what

@@ -74,20 +74,25 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	}
 
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
-	data.Items, data.Seen = found.Items, found.Seen
-	data.Older, data.SearchedAll = found.Older, found.Older == 0
 	if err != nil {
 		return err
 	}
 
+	data.Items, data.Seen = found.Items, found.Seen
+	data.Older, data.SearchedAll = found.Older, found.Older == 0
+
 	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]tracking.Delivery{}
 	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
+	if err != nil {
+		return err
+	}
+
 	for _, job := range jobs {
 		if len(job.Deliveries) > 0 {
 			data.Jobs[job.ID] = job.Deliveries
 		}
 	}
-	return err
+	return nil
 }
 
 // FirstSubscriptions returns as many subscriptions as the page describes.

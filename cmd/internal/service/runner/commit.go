@@ -97,11 +97,15 @@ func (j *committedJob) explainLeftovers(err error) error {
 func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 	j.worktree.BeginTry()
 	result, err := j.runner.try(run, ctx, j.Delivery, j.repair)
+	if err != nil {
+		return result, err
+	}
+
 	if result.Outcome() == exits.Failed {
 		result.fault = commits.ProgramFailed
 	}
-	if err != nil || result.Outcome() != exits.Done {
-		return result, err
+	if result.Outcome() != exits.Done {
+		return result, nil
 	}
 
 	outcome, err := j.checkAndCommit(ctx)
@@ -209,7 +213,7 @@ func (j *committedJob) stageAndCheck(ctx context.Context) (outcome commitOutcome
 
 func (j *committedJob) stage(ctx context.Context) (worktree.Work, error) {
 	work, err := j.worktree.Stage(ctx)
-	j.noteDropped(work.DroppedCommit)
+	j.noteDropped(work.DroppedCommit) // the commit is dropped, even if a later step failed
 	return work, err
 }
 
@@ -251,6 +255,7 @@ func (j *committedJob) noteLeftOut(work worktree.Work) string {
 
 // setAside undoes the job's last try, and says where everything is. branch is empty if that has changed nothing.
 func (j *committedJob) setAside(ctx context.Context, result programResult) (branch string, _ error) {
+	// Even after an error, the user must learn where the work has gone.
 	unfinished, err := j.worktree.SetAside(ctx, j.facts())
 	j.noteDropped(unfinished.DroppedCommit)
 	if unfinished.Branch != "" {

@@ -73,10 +73,14 @@ func (o Options) claimTo(queue tasks.Queue, claimant tasks.Owner) tasks.Claim {
 // checkNoCopyHasQueue returns an error if a new queue would repeat tasks that the file has under another name or path.
 func (o Options) checkNoCopyHasQueue(ctx context.Context, in *app.Inbox, claimant tasks.Owner) error {
 	name, claim, err := o.findQueueOfCopy(ctx, in, claimant)
+	if err != nil {
+		return err
+	}
+
 	if name != "" {
 		return o.newCopyError(name, claim)
 	}
-	return err
+	return nil
 }
 
 // noteEarlierQueue warns if a new name repeats the tasks of another queue. That is no error, because a list may be meant
@@ -93,6 +97,7 @@ func (o Options) noteEarlierQueue(ctx context.Context, in *app.Inbox, claim task
 
 // findQueueOfCopy returns another queue that has tasks of the claimant's file. Its name is empty if there is none.
 func (o Options) findQueueOfCopy(ctx context.Context, in *app.Inbox, claimant tasks.Owner) (name string, _ tasks.Claim, _ error) {
+	// A copy among the owners that could be read matters more than an error about another owner.
 	owners, err := private.InboxOf(in).TaskOwners(ctx)
 	delete(owners, o.Subscription) // another runner may just have created it
 	for _, name := range slices.Sorted(maps.Keys(owners)) {
@@ -116,6 +121,7 @@ func (o Options) findQueueOfCopy(ctx context.Context, in *app.Inbox, claimant ta
 
 // checkProject returns an error if a runner without a file would do a file's tasks in another project.
 func (o Options) checkProject(ctx context.Context, in *app.Inbox) error {
+	// If this queue's owner could be read, a refusal matters more than an error about another owner.
 	owners, err := private.InboxOf(in).TaskOwners(ctx)
 	owner, hasFile := owners[o.Queue]
 	if hasFile && !o.claimTo(tasks.Queue{Owner: owner}, tasks.Owner{Project: currentProject(ctx)}).IsSameProject() {

@@ -42,6 +42,7 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 	}
 	r.record(ended)
 
+	// The run's own results and its cause are reported even if the jobs cannot be counted.
 	counts, err := r.service.JobCounts(ctx, r.Subscription)
 	if r.activity.started > 0 {
 		r.noteResults(counts.Done)

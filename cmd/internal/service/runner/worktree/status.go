@@ -128,6 +128,10 @@ func (w *Worktree) hasUnfinishedOperation(ctx context.Context) (bool, error) {
 // trackedFiles sets apart those with the flag skip-worktree or assume-unchanged, whose changes git does not show.
 func (w *Worktree) trackedFiles(ctx context.Context) (shown, skipped []string, _ error) {
 	output, err := w.git(ctx, "ls-files", "-v", "-z")
+	if err != nil {
+		return nil, nil, err
+	}
+
 	for _, record := range records(output) {
 		tag, name, _ := strings.Cut(record, " ")
 		if isAssumedUnchanged := tag >= "a"; tag == "S" || isAssumedUnchanged {
@@ -136,5 +140,5 @@ func (w *Worktree) trackedFiles(ctx context.Context) (shown, skipped []string, _
 			shown = append(shown, name)
 		}
 	}
-	return shown, skipped, err
+	return shown, skipped, nil
 }

@@ -110,13 +110,15 @@ func Open(ctx context.Context, options Options) (*Worktree, error) {
 func (w *Worktree) findFolders(ctx context.Context) error {
 	args := []string{"rev-parse", "--show-toplevel", "--absolute-git-dir", "--git-common-dir", "--git-path", "index"}
 	output, err := w.output(ctx, call{args: args, folder: w.Folder})
-	paths := strings.Split(output, "\n")
-	switch {
-	case err != nil && strings.Contains(err.Error(), "safe.directory"): // git's words have the remedy
-		return newRefusal("--commit cannot use this repository", err, "")
-	case err != nil:
+	if err != nil {
+		if strings.Contains(err.Error(), "safe.directory") { // git's words have the remedy
+			return newRefusal("--commit cannot use this repository", err, "")
+		}
 		return newRefusal("--commit needs a git repository", err, "if the folder has none, run git init and commit your files, or leave out --commit")
-	case len(paths) != 4:
+	}
+
+	paths := strings.Split(output, "\n")
+	if len(paths) != 4 {
 		return newRefusal("--commit cannot use a repository with a line break in its path", nil, "rename that folder")
 	}
 
@@ -236,6 +238,7 @@ func (w *Worktree) BeginTry() { clear(w.isIgnored) }
 // FindCommit returns the commit that an earlier runner has made for a job, or "". It reads only the history since the
 // job was published.
 func (w *Worktree) FindCommit(ctx context.Context, job commits.Job) (string, error) {
+	// A commit that git printed before an error still proves that the job is finished.
 	output, err := w.git(ctx, "log", "-z", "--no-show-signature", "--format=%H %at %B", "--max-age="+strconv.FormatInt(job.CreatedAt, 10),
 		"--fixed-strings", "--grep="+job.Trailer(), "HEAD", "--")
 	for _, record := range records(output) {
