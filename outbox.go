@@ -24,7 +24,7 @@ import (
 // The zero value of o is valid. Drain and each field of Config override the configuration unless
 // they are zero, and Routes take precedence over the configured routes. Log defaults to
 // the inbox's. Store must be nil. For an invalid setting, or a token that cannot be read, the
-// error has code [domain.Invalid]. If you have chosen a store that is no [storage.Outbox], it has code
+// error has code [domain.Invalid]. If you have chosen a store that is not a [storage.Outbox], it has code
 // [domain.Unsupported].
 func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if o.Store != nil {

@@ -14,7 +14,7 @@ import (
 //
 // On SQLite, tx must belong to Options.AppDB, and the result is zero. The message waits there until
 // [Inbox.Consume] or [Inbox.Relay] moves it to the inbox. The messages of a queue arrive in the order
-// of their commits, and once, also after a crash. If you restore AppDB from a backup, messages in it
+// of their commits, and exactly once, even after a crash. If you restore AppDB from a backup, messages in it
 // that were moved more than a day ago may be published again (LIB-8). A wait for the lock is limited
 // by your busy timeout and not by ctx, because SQLite would answer an interrupt by rolling back tx.
 //

@@ -14,7 +14,7 @@
 //	_, err = box.Publish(ctx, tundish.Message{Queue: "orders", Payload: []byte(`{"id": 7}`)})
 //
 // [Inbox.Consume] calls a handler for each item. Workers with the same subscription share the items,
-// also across processes. An item whose handler fails is retried, and after its last attempt it is
+// even across processes. An item whose handler fails is retried, and after its last attempt it is
 // parked as a dead letter. Delivery is at least once, so a handler can get an item twice.
 //
 //	shipping := tundish.Consumer{Subscription: "shipping", Queue: "orders", Workers: 8}

@@ -8,8 +8,8 @@ import (
 )
 
 // Typed returns a [Handler] that decodes each payload with [json.Unmarshal], and passes it to handle.
-// An item that does not fit T is parked at once, with the reason. Unknown and missing fields are no
-// error, but the payload null fits only a map, a slice or an interface (LIB-10).
+// An item that does not fit T is parked at once, with the reason. Unknown and missing fields are not
+// an error, but the payload null fits only a map, a slice or an interface (LIB-10).
 func Typed[T any](handle func(ctx context.Context, d Delivery, payload T) error) Handler {
 	if handle == nil {
 		return nil // which Consume refuses

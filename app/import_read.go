@@ -127,16 +127,16 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typeEnd}
 	if err := json.Unmarshal(text, &kind); err != nil {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			return notExport(fmt.Sprintf("it is no JSON object: at byte %d: %v", syntax.Offset, err))
+			return notExport(fmt.Sprintf("it is not a JSON object: at byte %d: %v", syntax.Offset, err))
 		}
-		return notExport("it is no JSON object")
+		return notExport("it is not a JSON object")
 	}
 
 	rank := slices.Index(types[:], kind.Type)
 	secondHeader := rank == 0 && p.lines > 0
 	switch {
 	case p.lines == 0 && rank != 0:
-		return notExport("it is no header of an export")
+		return notExport("it is not the header of an export")
 	case rank < 0:
 		return notExport(fmt.Sprintf("there is no type %q", domain.Shorten(kind.Type)))
 	case rank < p.lastRank || secondHeader || p.ended:
@@ -174,7 +174,7 @@ func decodeStrict(text []byte, line any) error {
 func (p *exportParser) parseHeader(text []byte) error {
 	var line headerLine
 	if err := json.Unmarshal(text, &line); err != nil || line.Format != formatName {
-		return notExport("it is no header of an export")
+		return notExport("it is not the header of an export")
 	}
 	if line.Version < plainVersion || line.Version > formatVersion {
 		return &domain.Error{

@@ -13,7 +13,7 @@ import (
 
 // warnOfRaisedSchema says that a commit has locked earlier releases out (KEY-4.1).
 func (in *Inbox) warnOfRaisedSchema(ctx context.Context) {
-	in.warnOfSubscribe(ctx, "order by key has raised the database's schema, so releases before 0.8.0 can no longer use it")
+	in.warnOfSubscribe(ctx, "order by key migrated the database's schema, so releases before 0.8.0 can no longer use it")
 }
 
 // warnOfSubscribe passes a warning to the command that has subscribed, or else to the logger.

@@ -194,7 +194,7 @@ func (d *idleDesk) close() error {
 				_ = program.Kill() // it may have ended by itself
 			}
 		}
-		time.Sleep(200 * time.Millisecond) // they are no children of this process
+		time.Sleep(200 * time.Millisecond) // they are not children of this process
 	}
 	return nil
 }

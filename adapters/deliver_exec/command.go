@@ -42,7 +42,7 @@ func parseCommand(text string) (command, error) {
 		}
 	case len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
 		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: "exec: splits the command at each space, also between quotation marks",
+			Code: domain.Invalid, Text: "exec: splits the command at each space, even between quotation marks",
 			Remedy: "write the command into a script, and give its path",
 		}
 	}

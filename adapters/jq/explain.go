@@ -82,7 +82,7 @@ func hintForToken(token, before, after string) string {
 // shell.
 const textHint = `text needs double quotes inside the jq expression, such as '"Build failed"'`
 
-// looksLikeProse reports whether text begins with a word that is no keyword, and has none of jq's
+// looksLikeProse reports whether text begins with a word that is not a keyword, and has none of jq's
 // punctuation.
 func looksLikeProse(text string) bool {
 	first, _, _ := strings.Cut(strings.TrimSpace(text), " ")

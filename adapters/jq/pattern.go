@@ -47,7 +47,7 @@ func compilePattern(text, flags string) (*pattern, error) {
 		if bad, ok := errors.AsType[*syntax.Error](err); ok {
 			reason = string(bad.Code) + " `" + bad.Expr + "`"
 		}
-		return nil, fmt.Errorf("%s is no regular expression: %s", gojq.Preview(text), reason)
+		return nil, fmt.Errorf("%s is not a valid regular expression: %s", gojq.Preview(text), reason)
 	}
 	size := patternSize(tree)
 	if size > maxPattern || size*tree.MaxCap() > 64*maxPattern {

@@ -23,7 +23,7 @@ type walker struct {
 	defined []string
 }
 
-// visit finds the nodes in v, also in kinds of fields that gojq does not use yet.
+// visit finds the nodes in v, even in kinds of fields that gojq does not use yet.
 func (w *walker) visit(v reflect.Value) {
 	if !v.IsValid() || !v.CanInterface() {
 		return

@@ -19,7 +19,7 @@ import (
 //
 // If clientMessageID was used in this session before, the error is a *Duplicate that names the
 // first entry, even if the lane is full. Otherwise a full lane returns ErrCapped, and invalid input
-// returns ErrInvalid. After a passing failure that has certainly stored nothing, Accept tries again
+// returns ErrInvalid. After a temporary failure that certainly stored nothing, Accept tries again
 // for up to 4 s.
 //
 // Concurrent calls may share a commit. A Run of the same Service starts to deliver the entry at

@@ -29,7 +29,7 @@ func makePile(ctx context.Context, kind, path string, n int) error {
 		"ended":     {Granted: now - 600, Until: now - 600}, // as after unpark
 	}[kind]
 	if !known {
-		return fmt.Errorf("%q is no kind of pile", kind)
+		return fmt.Errorf("%q is not a kind of pile", kind)
 	}
 	store, err := openPlace(ctx, path)
 	if err != nil {

@@ -44,7 +44,7 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		}
 		g.env = append(g.env, "GH_TOKEN="+githubtest.Token)
 		says(`mkdir "$HOME/.claude"; git init -qb tree-1; git remote add origin git@github.com:me/app.git; tundish init --wake --yes`, "exit 0")
-		says("tundish ci", "no agent's session that mail can wake; follow the checks with gh pr checks --watch\nexit 2")
+		says("tundish ci", "not an agent session that mail can wake; follow the checks with gh pr checks --watch\nexit 2")
 
 		g.env = append(g.env, "CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one", isolated.PatientHooks)
 		home := filepath.Join(g.folder, "home")

@@ -1,6 +1,6 @@
 package main
 
-// hookStackBytes is more stack than a hook needs, also with the driver without cgo.
+// hookStackBytes is more stack than a hook needs, even with the driver without cgo.
 const hookStackBytes = 96 << 10
 
 // growStack makes the runtime enlarge the stack while that is nearly empty. Otherwise it does so several times

@@ -23,7 +23,7 @@
 //   - For retention: [Retention] has the limits, and [Hold] says how far the readers let them apply. [Losses],
 //     [Drop] and [Advance] account for items that are removed unread.
 //   - For times: [When], [DueAt] and [Item.Expired].
-//   - To validate input: [CheckQueue], [CheckKey] and their like, and [Rules.Check].
+//   - To validate input: [CheckQueue], [CheckKey] and similar functions, and [Rules.Check].
 //
 // # What you can skip
 //
@@ -31,7 +31,7 @@
 //
 //   - For mail between agents: Message, Mailbox, ConversationKey, Question and Ring.
 //   - For sessions and their wake-ups: SessionName, FolderStems, Reservation, Route and NextWake.
-//   - For the command line: ParseDuration, ParseWhen, Status, Tag, Cut and their like.
+//   - For the command line: ParseDuration, ParseWhen, Status, Tag, Cut and similar functions.
 //
 // # Rule codes
 //

@@ -73,8 +73,8 @@ type Rules struct {
 	// OrderByKey makes an item wait until all earlier items with its key are done or removed. A dead letter holds
 	// up its key. The rule needs Share One and Consume OnAck (KEY-1).
 	//
-	// Its first use raises the database's schema, which releases before 0.8.0 refuse. So deploy first, and turn it
-	// on afterward.
+	// Its first use migrates the schema, after which releases before 0.8.0 refuse the database. Upgrade every
+	// program first.
 	OrderByKey bool `json:"order_by_key,omitempty"`
 }
 
@@ -199,7 +199,7 @@ func decodeObject(dec *json.Decoder, set func(name string, value json.Token) err
 	case err != nil:
 		return err
 	case open != json.Delim('{'):
-		return errors.New("they are no JSON object")
+		return errors.New("they are not a JSON object")
 	}
 
 	for dec.More() {
@@ -258,7 +258,7 @@ func setText[T ~string](field *T, name string, value json.Token) error {
 	case string:
 		*field = T(value)
 	default:
-		return fmt.Errorf("%s is no text", name)
+		return fmt.Errorf("%s is not a string", name)
 	}
 	return nil
 }
@@ -279,10 +279,10 @@ func setNumber(field *int64, name string, value json.Token) (err error) {
 	case nil:
 	case json.Number:
 		if *field, err = value.Int64(); err != nil {
-			return fmt.Errorf("%s is %s, which is no whole number that fits", name, value)
+			return fmt.Errorf("%s is %s, which is not a whole number in the allowed range", name, value)
 		}
 	default:
-		return fmt.Errorf("%s is no number", name)
+		return fmt.Errorf("%s is not a number", name)
 	}
 	return nil
 }

@@ -122,7 +122,7 @@ func (v value) childKey(key string) string {
 	return v.key + "." + key
 }
 
-// forEachKey calls visit with each key and value of a mapping. It returns an error if v is no
+// forEachKey calls visit with each key and value of a mapping. It returns an error if v is not a
 // mapping, or has a key that is repeated or is not plain text.
 func (v value) forEachKey(visit func(name string, child value) error) error {
 	if v.node.Kind != yaml.MappingNode || v.node.ShortTag() != "!!map" {

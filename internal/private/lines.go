@@ -15,7 +15,7 @@ import (
 type Lines interface {
 	// HasLines reports whether the schema has been raised for lines. It makes no query.
 	HasLines() bool
-	// CreateLines raises the schema, unless HasLines. PutSubscription does so too, for the rule OrderByKey.
+	// CreateLines migrates the schema, unless HasLines. PutSubscription does so too, for the rule OrderByKey.
 	CreateLines() error
 
 	// JobsFrom returns up to limit items of a queue, ascending from the id first.

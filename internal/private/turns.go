@@ -10,7 +10,7 @@ type Turns interface {
 	IsBusy(ctx context.Context, session string) (bool, error)
 }
 
-// TurnsOffer carries Turns. It is no [Offer], whose method would hide that of a verifier in the same deliverer.
+// TurnsOffer carries Turns. It is not an [Offer], whose method would hide that of a verifier in the same deliverer.
 type TurnsOffer struct{ value Turns }
 
 // OfferTurns returns a TurnsOffer that carries t.

@@ -24,7 +24,7 @@ func (s *site) archive(fn func(storage.ArchiveWriter)) {
 	defer s.failed()
 	store, ok := s.store.(storage.Archive)
 	if !ok {
-		s.t.Skip("the store is no storage.Archive, so Export and Import will fail")
+		s.t.Skip("the store does not implement storage.Archive, so Export and Import will fail")
 	}
 	if err := store.UpdateArchive(s.t.Context(), func(w storage.ArchiveWriter) error { fn(w); return nil }); err != nil {
 		s.t.Fatalf("UpdateArchive: %v", err)
@@ -37,7 +37,7 @@ func (s *site) archived(fn func(storage.ArchiveReader)) {
 	defer s.failed()
 	store, ok := s.store.(storage.Archive)
 	if !ok {
-		s.t.Skip("the store is no storage.Archive, so Export and Import will fail")
+		s.t.Skip("the store does not implement storage.Archive, so Export and Import will fail")
 	}
 	if err := store.ViewArchive(s.t.Context(), func(r storage.ArchiveReader) error { fn(r); return nil }); err != nil {
 		s.t.Fatalf("ViewArchive: %v", err)

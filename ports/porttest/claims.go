@@ -294,7 +294,7 @@ func testForget(t *testing.T, f Factory) {
 		done(w.ForgetDedupes(noon, n))
 		same(t, "none made before", len(kept(w)), n)
 		done(w.ForgetDedupes(noon+4, 3))
-		same(t, "at most so many", len(kept(w)), n-3)
+		same(t, "at most this many", len(kept(w)), n-3)
 		if left := kept(w); !slices.Contains(left, 4) || !slices.Contains(left, 5) {
 			t.Errorf("kept %v, want 4 and 5 among them", left)
 		}

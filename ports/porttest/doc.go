@@ -39,7 +39,7 @@
 //     errors.Is finds context.Cause. If it has ended before the call, fn does not run.
 //   - The next id is one higher than the highest that was committed.
 //   - To replace a subscription or a binding keeps everything that belongs to it.
-//   - Park counts all selected leases, also those that were already parked.
+//   - Park counts all selected leases, including those that were already parked.
 //   - A call that breaks a condition returns an error, for example a binding of a
 //     subscription that does not exist, a second ack, or Broken in PutSubscription.
 //   - Acks, leases and shown marks are only stored for existing items, subscriptions

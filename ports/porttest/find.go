@@ -18,7 +18,7 @@ func testFind(t *testing.T, f Factory) {
 		}
 	})
 	if !offered {
-		t.Skip("the store is no storage.Finder, so searches will fail")
+		t.Skip("the store does not implement storage.Finder, so searches will fail")
 	}
 
 	s.update(func(w storage.Writer) {
@@ -72,7 +72,7 @@ func testRemoveAck(t *testing.T, f Factory) {
 		done(w.PutAck(ack("s", 2, "w")))
 	})
 	if !offered {
-		t.Skip("the store is no storage.AckRemover, so Reopen will fail")
+		t.Skip("the store does not implement storage.AckRemover, so Reopen will fail")
 	}
 
 	s.update(func(w storage.Writer) {

@@ -95,7 +95,7 @@ type EndedLeaseReader interface {
 	//   - Its Until has been reached. The result includes at least the first limit of these leases,
 	//     in the order of Until and then of item.
 	//   - It was granted by a clock that ran ahead. The result includes at least limit of these
-	//     leases, if so many exist.
+	//     leases, if that many exist.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error)
 }
 

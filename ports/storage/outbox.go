@@ -8,7 +8,7 @@ import (
 )
 
 // Outbox is the store of the outbox. It is safe for concurrent use. Several stores can
-// use one database, also in different processes, and see each other's commits. Only
+// use one database, even in different processes, and see each other's commits. Only
 // changes to one lane must be atomic, so a store without transactions over the whole
 // database can implement it too (OUT-12).
 //

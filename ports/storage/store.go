@@ -92,7 +92,7 @@ import (
 var ErrClosed error = &domain.Error{Text: "the store is closed"}
 
 // Store is a database. It is safe for concurrent use. Several stores can use one
-// database, also in different processes, and see each other's commits.
+// database, even in different processes, and see each other's commits.
 //
 // A store may also be an [Archive], [Clocked], [Maintenance], [Operated], [Outbox] or [Watched]. Its
 // transactions may be a [StateReader], [StateWriter], [Finder] or [AckRemover]. The table in the package's

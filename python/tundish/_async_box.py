@@ -28,7 +28,7 @@ class AsyncBox(AdvisesOnMethods):
         self, database: Path | None = None, name: str | None = None, program: str | None = None,
         config: Path | None = None, *, db: Path | None = None,
     ) -> None:  # fmt: skip
-        """Do as tundish.open."""
+        """Like tundish.open."""
         self._core = Core(one_database(database, db), name, program, config)
         self._consuming: set[asyncio.Future[None]] = set()  # each is done when its call of consume ends
 
@@ -36,7 +36,7 @@ class AsyncBox(AdvisesOnMethods):
         self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
         delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
     ) -> Item:  # fmt: skip
-        """Do as Box.publish."""
+        """Like Box.publish."""
         return await _await(self._core.publish(queue, payload, key, dedupe, delay, at, expires))
 
     async def publish_many(
@@ -44,23 +44,23 @@ class AsyncBox(AdvisesOnMethods):
         dedupe: Callable[[T], str | None] | None = None,
         delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
     ) -> list[Item]:  # fmt: skip
-        """Do as Box.publish_many."""
+        """Like Box.publish_many."""
         return await _await(self._core.publish_many(queue, payloads, key, dedupe, delay=delay, at=at, expires=expires))
 
     async def send(
         self, to: str, text: str, *, sender: str | None = None, dedupe: str | None = None,
         delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
     ) -> Item:  # fmt: skip
-        """Do as Box.send."""
+        """Like Box.send."""
         options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
         return await _await(self._core.write("send", to=to, text=text, **options))
 
     async def ask(self, to: str, text: str, *, sender: str | None = None, wait: Duration = 600) -> str | None:
-        """Do as Box.ask."""
+        """Like Box.ask."""
         return await _await(self._core.ask(to, text, sender, wait))
 
     async def reply(self, id: int | HasID, text: str, *, sender: str | None = None) -> Item:
-        """Do as Box.reply."""
+        """Like Box.reply."""
         return await _await(self._core.write("reply", id=id_of(id), text=text, **{"as": sender}))
 
     async def subscribe(
@@ -71,7 +71,7 @@ class AsyncBox(AdvisesOnMethods):
         lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
         start: Literal["all", "new"] | None = None, order_by_key: bool | None = None,
     ) -> None:  # fmt: skip
-        """Do as Box.subscribe."""
+        """Like Box.subscribe."""
         await _await(self._core.subscribe(
             subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
             share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
@@ -85,7 +85,7 @@ class AsyncBox(AdvisesOnMethods):
         drain: Duration | None = None, timeout: Duration | None = None, delete_after: Duration | None = None,
         order_by_key: bool = False,
     ) -> None:  # fmt: skip
-        """Do as Box.consume, with a task for each item, until close or until this task is cancelled.
+        """Like Box.consume, with a task for each item, until close or until this task is cancelled.
 
         A handler's task is cancelled when its Delivery.cancelled is set.
         """
@@ -105,47 +105,47 @@ class AsyncBox(AdvisesOnMethods):
             ended.set_result(None)
 
     async def set_paused(self, subscription: str, paused: bool) -> None:
-        """Do as Box.set_paused."""
+        """Like Box.set_paused."""
         await _await(self._core.call("set_paused", True, subscription=subscription, paused=paused))
 
     async def job(self, id: int | HasID) -> Job:
-        """Do as Box.job."""
+        """Like Box.job."""
         return await _await(find_job(self._core, id=id_of(id)))
 
     async def job_by_key(self, queue: str, key: str) -> Job:
-        """Do as Box.job_by_key."""
+        """Like Box.job_by_key."""
         return await _await(find_job(self._core, queue=queue, key=key))
 
     async def cancel(self, queue: str, key: str) -> int:
-        """Do as Box.cancel."""
+        """Like Box.cancel."""
         return await _await(cancel_jobs(self._core, queue, key))
 
     async def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
-        """Do as Box.list_scheduled."""
+        """Like Box.list_scheduled."""
         return await _await(list_scheduled(self._core, queue, limit))
 
     async def unschedule(self, number: int | Item | Scheduled) -> None:
-        """Do as Box.unschedule."""
+        """Like Box.unschedule."""
         await _await(unschedule(self._core, number))
 
     async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
-        """Do as Box.dead_letters."""
+        """Like Box.dead_letters."""
         return await _await(self._core.dead_letters(subscription, limit))
 
     async def unpark(self, subscription: str, ids: Iterable[int | HasID] | int | HasID | None = None) -> list[int]:
-        """Do as Box.unpark."""
+        """Like Box.unpark."""
         return await _await(self._core.unpark(subscription, ids))
 
     async def pull(
         self, subscription: str, *, subscriber: str | None = None, wait: Duration = 0
     ) -> AsyncIterator[AsyncMail]:
-        """Do as Box.pull."""
+        """Like Box.pull."""
         closes = self._core.closes if wait else None
         while row := await _await(self._core.next(subscription, subscriber, wait, closes)):
             yield AsyncMail(*_fields(self._core, subscription, subscriber, row))
 
     async def close(self) -> None:
-        """Do as Box.close, and wait until the consumers in this event loop have stored their last results.
+        """Like Box.close, but also wait until the consumers in this event loop have stored their last results.
 
         If one of the box's handlers calls this, it does not wait, because the consumer waits for the handler.
         """

@@ -23,7 +23,7 @@ class Box(AdvisesOnMethods):
         self, database: Path | None = None, name: str | None = None, program: str | None = None,
         config: Path | None = None, *, db: Path | None = None,
     ) -> None:  # fmt: skip
-        """Do as tundish.open."""
+        """Like tundish.open."""
         self._core = Core(one_database(database, db), name, program, config)
 
     def publish(
@@ -114,11 +114,11 @@ class Box(AdvisesOnMethods):
 
         With order_by_key, which needs queue, a job waits until all earlier ones with its key are done.
         Only subscribe turns that off again. Its first use locks releases before 0.8.0 out of the
-        database, so deploy first, and turn it on afterward.
+        database, so upgrade every program first.
 
         After timeout, which is rounded up to whole seconds, a handler's Delivery.cancelled is set. A
         thread cannot be interrupted, so it keeps its item until it returns or raises. delete_after
-        deletes each item so long after its ack, unless another subscription still needs it.
+        deletes each item this long after its ack, unless another subscription still needs it.
 
         At the end, consume waits for the running handlers and stores their results. After drain
         (20 seconds) it sets their Delivery.cancelled. A second Ctrl-C abandons them.
@@ -144,7 +144,7 @@ class Box(AdvisesOnMethods):
         return _run(self._core, lambda core: find_job(core, id=id_of(id)))
 
     def job_by_key(self, queue: str, key: str) -> Job:
-        """Do as job, for the message with a key that was published last, even if it still waits for its time."""
+        """Like job, but for the message with a key that was published last, even if it still waits for its time."""
         return _run(self._core, lambda core: find_job(core, queue=queue, key=key))
 
     def cancel(self, queue: str, key: str) -> int:
@@ -179,7 +179,7 @@ class Box(AdvisesOnMethods):
         return _run(self._core, lambda core: core.unpark(subscription, ids))
 
     def pull(self, subscription: str, *, subscriber: str | None = None, wait: Duration = 0) -> Iterator[Mail]:
-        """Yield new items until none comes for so many whole seconds; math.inf waits for ever.
+        """Yield new items until none comes for this many whole seconds; math.inf waits forever.
 
         subscribe makes the subscription, and says who reads it. Each item is fetched when
         the loop asks for it. It counts as delivered then, and does not come again. Only where the

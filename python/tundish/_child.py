@@ -118,7 +118,7 @@ class Child:
         self.inherited = True
         for pipe in (self.to, self.out, self.err):
             pipe.close()
-        self.process.returncode = 0  # it is no child of this process
+        self.process.returncode = 0  # it is not a child of this process
         self.ended = True
 
     def _thread(self, work: Callable[[], None]) -> threading.Thread:
@@ -214,7 +214,7 @@ class Single:
         self.process: Any = None
 
     def call(self, future: Future[Any], method: str, params: dict[str, Any]) -> Future[Any]:
-        """Do as Child.call, but return after the answer."""
+        """Like Child.call, but return after the answer."""
         line = _request(method, params) + b'"id":1}\n'
         pipe = subprocess.PIPE
         with starting():
@@ -240,7 +240,7 @@ class Single:
         """Do nothing: the process ends with its call."""
 
     def forget(self) -> None:
-        """Do as Child.forget: the process waits until nobody can write to it."""
+        """Like Child.forget: the process waits until nobody can write to it."""
         for file in (self.process.stdin, self.process.stdout, self.process.stderr):
             file.raw.close()  # the buffer may be locked by a thread that is not in this fork
         self.process.returncode = 0

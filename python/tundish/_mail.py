@@ -44,14 +44,14 @@ class Mail(_Mail):
         _run(self._of[0], lambda core: self._claim(core, "ack", True, note=note))
 
     def nack(self, delay: Duration | None = None, *, reason: str | None = None) -> None:
-        """Give a leased item back: others get it at once, or after so many seconds, or "10m".
+        """Give a leased item back: others get it at once, or after this many seconds, or "10m".
 
         reason is kept as its last error. If another worker has it by now, that raises Leased.
         """
         _run(self._of[0], lambda core: self._claim(core, "nack", False, delay=delay, reason=reason))
 
     def extend(self, lease: Duration) -> None:
-        """Hold a leased item for so many seconds from now on, or for a time such as "1h"."""
+        """Hold a leased item for this many seconds from now on, or for a time such as "1h"."""
         _run(self._of[0], lambda core: self._claim(core, "extend", True, lease=lease))
 
 
@@ -59,15 +59,15 @@ class AsyncMail(_Mail):
     __doc__ = _Mail.__doc__
 
     async def ack(self, note: str | None = None) -> None:
-        """Do as Mail.ack."""
+        """Like Mail.ack."""
         await _await(self._claim(self._of[0], "ack", True, note=note))
 
     async def nack(self, delay: Duration | None = None, *, reason: str | None = None) -> None:
-        """Do as Mail.nack."""
+        """Like Mail.nack."""
         await _await(self._claim(self._of[0], "nack", False, delay=delay, reason=reason))
 
     async def extend(self, lease: Duration) -> None:
-        """Do as Mail.extend."""
+        """Like Mail.extend."""
         await _await(self._claim(self._of[0], "extend", True, lease=lease))
 
 

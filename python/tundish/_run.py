@@ -10,7 +10,7 @@ from concurrent.futures import Future
 from ._steps import Core, Steps, T
 
 # Python runs a signal's handler only while the main thread is awake. A signal that comes just before a wait, or that
-# reaches another thread, does not wake it. So the main thread waits for at most so many seconds at a time.
+# reaches another thread, does not wake it. So the main thread waits for at most this many seconds at a time.
 _SIGNAL_DELAY = 1.0
 
 

@@ -12,7 +12,7 @@ import (
 const clashRemedy = "rename the other object, or move the inbox to a file of its own"
 
 // explainClash gives a remedy to the error of a migration that has met such an object. SQLite has no code for that.
-// The code Foreign would tell a restore that the file is no database of ours.
+// The code Foreign would tell a restore that the file is not one of our databases.
 func explainClash(err error) error {
 	const kind = `(table|view|index|trigger)`
 	words := regexp.MustCompile(kind + ` (\w+) already exists|there is already an? ` + kind + ` named (\w+)`).FindStringSubmatch(err.Error())

@@ -51,7 +51,7 @@ func (s *Store) describeError(ctx context.Context, op string, err error) error {
 		return s.busyError(op, err)
 	case domain.Foreign:
 		return &domain.Error{
-			Code: code, Text: fmt.Sprintf("%s is no SQLite database", win.Quote(s.path)),
+			Code: code, Text: fmt.Sprintf("%s is not an SQLite database", win.Quote(s.path)),
 			Remedy: fmt.Sprintf("name another file, or restore a backup if this was your database: tundish --db %s restore FILE", win.Quote(s.path)),
 		}
 	case domain.IO, domain.ReadOnly:

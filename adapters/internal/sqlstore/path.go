@@ -38,7 +38,7 @@ func (s *Store) exists() (bool, error) {
 	case !info.Mode().IsRegular():
 		return false, s.foreignError("is not a regular file")
 	case info.Size() == 1: // the C library would treat it as empty and overwrite it
-		return false, s.foreignError("is no SQLite database")
+		return false, s.foreignError("is not an SQLite database")
 	case info.Size() == 0:
 		if _, err := os.Readlink(s.path); err == nil { // a link that appeared after Open
 			return false, s.foreignError("has become a link to an empty file")

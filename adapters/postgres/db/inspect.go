@@ -104,7 +104,7 @@ func (db *DB) roleStatements(memberRights []Row) []string {
 	statements := []string{
 		"CREATE ROLE " + owner + " LOGIN",
 		"CREATE ROLE " + member + " LOGIN",
-		"GRANT " + owner + " TO CURRENT_USER", // the administrator of a hosted server is no superuser
+		"GRANT " + owner + " TO CURRENT_USER", // the administrator of a hosted server is not a superuser
 		"CREATE SCHEMA IF NOT EXISTS " + schema + " AUTHORIZATION " + owner,
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
 	}

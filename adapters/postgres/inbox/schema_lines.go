@@ -9,7 +9,7 @@ const noEnd = "253402300799"
 
 const asTrigger = "() RETURNS trigger LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$"
 
-// linesSchema raises the schema to version 2, for order by key. Earlier releases refuse it afterward. So it is not
+// linesSchema migrates the schema to version 2, for order by key. Earlier releases refuse it afterward. So it is not
 // among the migrations, which any process runs, and only the rule's first use runs it. Never change it.
 //
 // The table line indexes the leases of ordered subscriptions by key. A column of lease would change the results of

@@ -108,7 +108,7 @@ func socketRoot() string {
 	return os.TempDir()
 }
 
-// guard runs a program until its standard input ends, also if the test was killed. Then it
+// guard runs a program until its standard input ends, even if the test was killed. Then it
 // removes the folder. PostgreSQL ends at once at the first signal, and pgbouncer at the
 // second one: it ignores the first.
 const guard = `"$@" & pid=$!; cat >/dev/null; kill -QUIT $pid 2>/dev/null; kill -TERM $pid 2>/dev/null; wait $pid; rm -rf "$PWD"`

@@ -58,7 +58,7 @@ type Group[T any] struct {
 
 	// Only the leader uses these fields.
 	yielder yielder
-	skips   int           // so many shared transactions do without Shortcut
+	skips   int           // this many shared transactions do without Shortcut
 	penalty int           // added to skips after its next failure
 	waited  time.Duration // by the last calls of Shortcut, all of which were interrupted
 

@@ -1,6 +1,6 @@
 // Package retain applies the limits of queues, by the rules in internal/domain/retention.
 //
-// A usual publish calls [Retainer.Apply], and an optimistic one [Retainer.Plan] and [Retainer.ResultOf].
+// A regular publish calls [Retainer.Apply], and an optimistic one [Retainer.Plan] and [Retainer.ResultOf].
 // Both then call [Retainer.Committed].
 package retain
 

@@ -43,7 +43,7 @@ type Reader interface {
 	// DedupeOfItem returns the dedupe record that points to an item. It reads all records of the queue, and finds none in
 	// a store that cannot be exported.
 	DedupeOfItem(queue string, item int64) (record inbox.Dedupe, found bool, err error)
-	// EndedLeases returns leases that have ended and are not parked: at least limit, if so many exist.
+	// EndedLeases returns leases that have ended and are not parked: at least limit, if that many exist.
 	// With longestDue, they include those that ended first, which some stores find only by reading all.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int, longestDue bool) ([]inbox.Lease, error)
 	// MayBeExhausted is like Exhausted of [private.Tx], but may name further subscriptions of attempts.
@@ -69,7 +69,7 @@ type Writer interface {
 
 	// RequireAckRemover returns code Unsupported if the store cannot take an ack back.
 	RequireAckRemover() (storage.AckRemover, error)
-	// CreateLines raises the schema if Lines needs that. It returns code Unsupported if the store cannot order jobs.
+	// CreateLines migrates the schema if Lines needs that. It returns code Unsupported if the store cannot order jobs.
 	CreateLines() (raised bool, err error)
 
 	// [private.Tx] describes these.

@@ -206,7 +206,7 @@ func (b *Builds) checkRequester(requester *session.Record, advice serverAdvice) 
 	isNamedSession := requester != nil && requester.Name != ""
 	switch {
 	case !isNamedSession || requester.Headless || requester.Script:
-		return refuse("this is no agent's session that mail can wake", "")
+		return refuse("this is not an agent session that mail can wake", "")
 	case !slices.Contains(requester.Recipes, recipes.Watch):
 		return refuse("this session gets no mail from "+advice.title, "ask the user to "+advice.setUp+"; until then, ")
 	case b.Sessions.PollerPID() == 0 && b.Sessions.PollerError() != "":

@@ -60,7 +60,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 	flags := root.PersistentFlags()
 	flags.StringVar(&env.global.database, "db", "", "use the database at `PATH` or postgres://HOST/NAME, not the one in the configuration")
 	flags.StringVar(&env.global.config, "config", "", "use the configuration at `PATH`, not ~/.config/tundish/config.yml")
-	flags.BoolVar(&env.global.human, "human", false, "print what a terminal would show, also into a pipe, without colors or questions")
+	flags.BoolVar(&env.global.human, "human", false, "print what a terminal would show, even into a pipe, without colors or questions")
 	flags.StringVar(&env.global.now, "now", "", "for tests: use this Unix time in `SECONDS` as the current time")
 	flags.BoolP("version", "V", false, "print the version")
 	flags.SortFlags = false

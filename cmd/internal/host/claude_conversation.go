@@ -37,7 +37,7 @@ func watchClaudeConversations(run HeadlessRun) conversationFinder {
 	}
 }
 
-// claudeProjectName has a dash for each UTF-16 code unit that is no ASCII letter or digit.
+// claudeProjectName has a dash for each UTF-16 code unit that is not an ASCII letter or digit.
 func claudeProjectName(folder string) string {
 	var name []byte
 	for _, unit := range utf16.Encode([]rune(folder)) {

@@ -79,9 +79,9 @@ func setOf(lines []string) map[string]bool {
 	return set
 }
 
-// hostLog is the end of an output, divided by the host whose log it is. An output that is no log has only lines.
+// hostLog is the end of an output, divided by the host whose log it is. An output that is not a log has only lines.
 type hostLog struct {
-	owner   *errorFormat // nil if the output is no log
+	owner   *errorFormat // nil if the output is not a log
 	lines   []string     // up to the footer, and after the start of the model's last message
 	isSaid  bool         // lines begins with such a message
 	trailer []string     // the lines after the footer
@@ -121,7 +121,7 @@ func (f errorFormat) cutLog(lines []string, isBanner func(string) bool) hostLog 
 	return log
 }
 
-// foreignLines returns the lines of an output that is no log.
+// foreignLines returns the lines of an output that is not a log.
 func (l hostLog) foreignLines() []string {
 	if l.owner != nil {
 		return nil

@@ -19,7 +19,7 @@ type publishInput struct {
 	Dedupe  string   `json:"dedupe,omitempty" jsonschema:"your own id for the item: nothing is stored if the queue got an item with it within 24 hours"`
 	Delay   string   `json:"delay,omitempty" jsonschema:"publish the item after this duration, such as 90s or 2h"`
 	At      string   `json:"at,omitempty" jsonschema:"instead of delay: publish the item at this time: 17:00 for the next such local time, a local date and time such as 2026-01-31 09:30, RFC 3339, or @ and Unix seconds"`
-	Expires string   `json:"expires,omitempty" jsonschema:"do not deliver the item after this duration, such as 1d, or after this time; a duration counts from now, also with delay"`
+	Expires string   `json:"expires,omitempty" jsonschema:"do not deliver the item after this duration, such as 1d, or after this time; a duration counts from now, even with delay"`
 }
 
 type publishOutput struct {

@@ -16,10 +16,10 @@ import (
 )
 
 type sendInput struct {
-	To   string `json:"to" jsonschema:"the agent who gets the message; agents lists them. Without wait also several, as a,b, or @all for each other open session"`
+	To   string `json:"to" jsonschema:"the agent who gets the message; agents lists them. Without wait, name several as a,b, or all other open sessions as @all"`
 	Text string `json:"text" jsonschema:"plain text of at most 100 KiB"`
 	As   string `json:"as,omitempty" jsonschema:"you, the sender"`
-	Wait int64  `json:"wait,omitempty" jsonschema:"wait for the answer for so many seconds, at most 600, and return it"`
+	Wait int64  `json:"wait,omitempty" jsonschema:"wait this many seconds (at most 600) for the answer, and return it"`
 
 	Delay   string `json:"delay,omitempty" jsonschema:"send it after this duration, such as 20m; sent to your own name, it is a reminder"`
 	At      string `json:"at,omitempty" jsonschema:"instead of delay: send it at this time: 17:00 for the next such local time, a local date and time such as 2026-01-31 09:30, or RFC 3339"`

@@ -31,7 +31,7 @@ type consumeInput struct {
 	Backoff      []int64 `json:"backoff,omitempty" jsonschema:"seconds to wait after each failed attempt; the last one repeats"`
 	Drain        string  `json:"drain,omitempty" jsonschema:"how long jobs may go on at shutdown, such as 20s or 0"`
 	Timeout      string  `json:"timeout,omitempty" jsonschema:"abort a job after this time, such as 5m"`
-	DeleteAfter  string  `json:"delete_after,omitempty" jsonschema:"delete an item so long after its ack, such as 24h"`
+	DeleteAfter  string  `json:"delete_after,omitempty" jsonschema:"delete an item this long after its ack, such as 24h"`
 	OrderByKey   bool    `json:"order_by_key,omitempty" jsonschema:"run the jobs of one key in order; locks releases before 0.8.0 out of the database"`
 }
 

@@ -120,8 +120,8 @@ func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows 
 type pullRowsInput struct {
 	Subscription string `json:"subscription" jsonschema:"the subscription to pull"`
 	As           string `json:"as,omitempty" jsonschema:"the subscriber whose mail it is"`
-	Limit        int64  `json:"limit,omitempty" jsonschema:"at most so many items, 1 to 100; 1 if left out"`
-	Wait         int64  `json:"wait,omitempty" jsonschema:"wait for an item for so many seconds, at most 600"`
+	Limit        int64  `json:"limit,omitempty" jsonschema:"at most this many items, 1 to 100; 1 if left out"`
+	Wait         int64  `json:"wait,omitempty" jsonschema:"wait this many seconds for an item, at most 600"`
 	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"the most bytes of text, 400 or more; it does not cut payloads"`
 }
 

@@ -11,7 +11,7 @@ import (
 
 type deadLettersInput struct {
 	Subscription string `json:"subscription" jsonschema:"the subscription in which they are parked"`
-	Limit        int64  `json:"limit,omitempty" jsonschema:"at most so many of the newest; 100 if left out, and all if negative"`
+	Limit        int64  `json:"limit,omitempty" jsonschema:"at most this many of the newest; 100 if left out, and all if negative"`
 }
 
 type deadLetterRow struct {

@@ -36,7 +36,7 @@ func (s *server) parseTimes(ctx context.Context, delay, at, expires string) (rel
 
 type listScheduledInput struct {
 	Queue string `json:"queue,omitempty" jsonschema:"only those of this queue; the messages to an agent are in mail:NAME"`
-	Limit int64  `json:"limit,omitempty" jsonschema:"at most so many, the soonest; 20 if left out"`
+	Limit int64  `json:"limit,omitempty" jsonschema:"at most this many, soonest first; 20 if left out"`
 }
 
 // scheduledRow is a line of tundish list --scheduled.

@@ -23,7 +23,7 @@ type subscribeInput struct {
 	Filter      string `json:"filter,omitempty" jsonschema:"a jq expression over {id, queue, key, payload, created_at}; an item matches if any output is neither false nor null"`
 	Template    string `json:"template,omitempty" jsonschema:"a jq expression whose output is the text of an item"`
 	Select      string `json:"select,omitempty" jsonschema:"since-last-read (default); latest for the newest limit items only; latest-per-key for the newest item of each key only"`
-	Limit       int64  `json:"limit,omitempty" jsonschema:"at most so many items a pull"`
+	Limit       int64  `json:"limit,omitempty" jsonschema:"at most this many items per pull"`
 	Consume     string `json:"consume,omitempty" jsonschema:"on-read (default), or on-ack: an item is done when somebody acked it"`
 	Share       string `json:"share,omitempty" jsonschema:"all (default): each subscriber gets each item; one: only one of them gets it"`
 	Every       string `json:"every,omitempty" jsonschema:"without a subscription, pull delivers at most once in this duration, such as 10m"`

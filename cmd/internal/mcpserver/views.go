@@ -14,7 +14,7 @@ import (
 
 type listInput struct {
 	Queue        string `json:"queue,omitempty" jsonschema:"list the newest items of this queue; leave it out to list the queues"`
-	Limit        int64  `json:"limit,omitempty" jsonschema:"at most so many items, 1 to 200; 20 if left out"`
+	Limit        int64  `json:"limit,omitempty" jsonschema:"at most this many items, 1 to 200; 20 if left out"`
 	Unacked      bool   `json:"unacked,omitempty" jsonschema:"only items that nobody has acked"`
 	Subscription string `json:"subscription,omitempty" jsonschema:"with unacked: only items not acked in this subscription"`
 	Key          string `json:"key,omitempty" jsonschema:"only items with this key"`

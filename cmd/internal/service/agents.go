@@ -198,7 +198,7 @@ func PresenceOf(a session.Agent) (p Presence) {
 	return p
 }
 
-// LastWords returns what the agents last said, by name. It is no part of Agent or Status, so that it
+// LastWords returns what the agents last said, by name. It is not part of Agent or Status, so that it
 // reaches only the front ends that the person reads (SEE-6.2).
 func (s *Service) LastWords(agents []Agent) map[string]rules.LastWords {
 	if s.options.HidesLastWords != nil && s.options.HidesLastWords() {

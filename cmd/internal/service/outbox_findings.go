@@ -30,7 +30,7 @@ func UndeliveredFindings(survey *prompts.Survey) (findings []Finding) {
 	return findings
 }
 
-// troubleFinding words a trouble that affects count prompts or sessions, in first's workspace and others.
+// troubleFinding describes a problem that affects count prompts or sessions, in first's workspace and others.
 func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspaces int64) Finding {
 	e := first.Example
 	f := Finding{About: AboutOutbox, Command: []string{"outbox", "status"}, Trouble: first.State, Prompts: count}

@@ -81,7 +81,7 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 		add("the rules of %s now changed for %s too", request.Name, strings.Join(done.SharedWith, ", "))
 	}
 	if twice := done.Twice; twice.Name != "" {
-		add("%s gets the items of %s twice, also from %s; to get only these: %s; to get all, each once: %s",
+		add("%s gets the items of %s twice, because they also come from %s; to get only these: %s; to get all, each once: %s",
 			request.Subscriber, twice.Name, twice.Also, command("unsubscribe", twice.Also), command("unsubscribe", twice.Name))
 	}
 

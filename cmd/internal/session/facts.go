@@ -66,7 +66,7 @@ func (r *Registry) LastBranch(name string) (branch Upstream, ok bool) {
 	return r.Records.Resolve(last.Upstream), true
 }
 
-// Waiters returns the waiters that have registered, also those that have ended since.
+// Waiters returns the waiters that have registered, including those that have ended since.
 func (r *Registry) Waiters() ([]records.WaiterInfo, error) { return r.Records.Waiters() }
 
 // SweepIfDue is like Sweep, but does nothing if a recent sweep has left nothing to do.

@@ -69,7 +69,7 @@ func (d *Delivery) printing(s *Record) receipts.Printing {
 	return printing
 }
 
-// printing is newPrinting for a waiter. If an agent runs that as a command, its output is no prompt and gets no receipt.
+// printing is newPrinting for a waiter. If an agent runs that as a command, its output is not a prompt and gets no receipt.
 func (w *Waiter) printing() receipts.Printing {
 	printing := newPrinting(w.hook.Host, w.session)
 	printing.AwaitsTurn = true

@@ -74,7 +74,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	}
 	release := func(bool) {}
 	if s.Key != "" { // lock before the previous waiter ends, so that the lock is always held
-		usesPlugin := w.Host.Sessions.Activity == nil // a plugin may kill its waiter, and that is no fault
+		usesPlugin := w.Host.Sessions.Activity == nil // a plugin may kill its waiter, and that is not a fault
 		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), !usesPlugin)
 	}
 

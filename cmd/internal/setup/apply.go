@@ -153,7 +153,7 @@ func (plan *Plan) review(ctx context.Context, o *Outcome) {
 		if still := o.Host.StillWakes(r.Place); still != nil {
 			o.note(still[0].What + "; " + still[0].Remedy)
 		} else if o.Before.Wakes {
-			o.note("waking is off, also for the sessions that are open now")
+			o.note("waking is off, even for the sessions that are open now")
 		}
 	}
 

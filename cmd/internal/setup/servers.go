@@ -26,7 +26,7 @@ func (r *Request) AddServer(ctx context.Context, deps Deps, forge forges.Forge, 
 		return invalid.Errorf("write HOST, HOST:PORT, or an address such as https://HOST/FOLDER"+forge.APIPath,
 			"%s %q is not a server", flag, domain.Shorten(given[strings.LastIndex(given, "@")+1:]))
 	case name == forges.PublicGitHub:
-		return invalid.Errorf("use --watch", "%s is no %s server", name, forge.Title)
+		return invalid.Errorf("use --watch", "%s is not a %s server", name, forge.Title)
 	}
 	configuration, _, err := deps.Database.Configuration()
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package advice words a remedy in the terms of its reader: as flags in a shell, as the arguments of a call to
+// Package advice formats a suggested fix for each front end: as flags in a shell, as the arguments of a call to
 // one of our servers, or as Go (SURE-7).
 package advice
 

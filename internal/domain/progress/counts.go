@@ -23,7 +23,7 @@ type Counts struct {
 	MoreDone, MoreRunning, MoreWaiting bool
 }
 
-// With returns the counts with one more item. One that no worker will get, such as an expired one, is no job.
+// With returns the counts with one more item. One that no worker will get, such as an expired one, is not a job.
 func (c Counts) With(state tracking.State) Counts {
 	switch state {
 	case tracking.Done:

@@ -6,7 +6,7 @@ import (
 )
 
 // LacksAppSuffix reports whether an app is not quoted only because the logins in trust have its name
-// without "[bot]". That is no match, since a person can have the same name as an app (WATCH-8.7).
+// without "[bot]". That is not a match, since a person can have the same name as an app (WATCH-8.7).
 func LacksAppSuffix(trust []string, login string) bool {
 	has := func(wanted string) bool {
 		return slices.ContainsFunc(trust, func(listed string) bool { return strings.EqualFold(listed, wanted) })

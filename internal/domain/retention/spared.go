@@ -8,8 +8,8 @@ import (
 
 // PostgreSQL's function trim_queue_2 repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them together.
 const (
-	LongLeaseSeconds    = 60 * 60          // a job that has run for so long is spared
-	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for so long
+	LongLeaseSeconds    = 60 * 60          // a job that has run for this long is spared
+	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for this long
 	SparedRecordSeconds = 24 * 60 * 60     // the longest life of a [Spared] record
 	SparedSlack         = 1000             // items; a small record is not worth renewing
 

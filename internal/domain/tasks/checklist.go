@@ -117,7 +117,7 @@ func (r *checklistReader) isIndentedCode(indent int) bool {
 	return indent >= tabWidth && r.isAfterBlank && !isInList
 }
 
-// noteCheckbox makes the file a checklist if a line has a checkbox, even one that is no task.
+// noteCheckbox makes the file a checklist if a line has a checkbox, even one that is not a task.
 func (r *checklistReader) noteCheckbox(text string) {
 	_, _, isTask := cutTask(text)
 	r.hasCheckbox = r.hasCheckbox || isTask

@@ -117,7 +117,7 @@ type Conflict uint8
 // The values of Conflict.
 const (
 	NoConflict   Conflict = iota
-	NotAFiles             // the name belongs to something that is no file's
+	NotAFiles             // the name belongs to something other than a file
 	OtherFile             // it belongs to another file that still exists
 	OtherProject          // the queue has run elsewhere
 )

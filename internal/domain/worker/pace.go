@@ -18,7 +18,7 @@ func NextRenewal(lease, took time.Duration) time.Duration {
 // lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
 const lookInterval = 10 * time.Millisecond
 
-// RestAfterRelease returns how long a lone consumer pauses after a turn that has released so many messages,
+// RestAfterRelease returns how long a lone consumer pauses after a turn that has released this many messages,
 // and has found no more items. One message may be a step of a chain, which a pause would slow down. Several
 // are part of a stream, and a turn for every few of those would take the time from their publishers (PG-6.12).
 func RestAfterRelease(messages int) time.Duration {

@@ -31,7 +31,7 @@ func Is(text string) bool {
 func Check(text string) error {
 	kind, rest, _ := strings.Cut(text, "://")
 	if kind != "postgres" && kind != "postgresql" {
-		return invalidError(domain.Shorten(kind)+":// is no kind of database that tundish can use", "use "+exampleAddress+", or a path without ://")
+		return invalidError(domain.Shorten(kind)+":// is not a supported database", "use "+exampleAddress+", or a path without ://")
 	}
 	if hasPassword(rest) {
 		return invalidError("the address of the database has a password in it, which other users of this machine can read",

@@ -90,7 +90,7 @@ func CheckPath(path string) error {
 }
 
 // connectionKeyword returns the first keyword of a connection string such as "host=db dbname=shop",
-// or "" if text is no such string.
+// or "" if text is not such a string.
 func connectionKeyword(text string) string {
 	if first, _, _ := strings.Cut(text, "="); strings.Contains(first, "/") {
 		return ""

@@ -172,7 +172,7 @@ func Resolve(path string) (string, error) {
 	for range most {
 		to, err := os.Readlink(path)
 		if err != nil {
-			return path, nil // it is no link; any other problem will show when the path is used
+			return path, nil // it is not a link; any other problem will show when the path is used
 		}
 		if !filepath.IsAbs(to) {
 			to = filepath.Join(filepath.Dir(path), to)

@@ -105,7 +105,7 @@ func (p *Process) start() (err error) {
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
 // WriteInput writes data to the program's standard input in the background, and then closes it. It
-// is no error if the program exits without reading everything.
+// is not an error if the program exits without reading everything.
 func (p *Process) WriteInput(data []byte) {
 	p.pipes.copiers.Go(func() {
 		_, _ = p.stdin.Write(data)

@@ -9,7 +9,7 @@ import (
 )
 
 // Capture calls run, which must run cmd to its end, and then waits until cmd.Stdout and cmd.Stderr have got the
-// command's output. It gives up after linger, because a child of the command may keep the pipes open. That is no error.
+// command's output. It gives up after linger, because a child of the command may keep the pipes open. That is not an error.
 // The two writers may be nil, and are called concurrently.
 //
 // [exec.Cmd.WaitDelay] does not serve here: it also runs out while this process is suspended, and then cuts off

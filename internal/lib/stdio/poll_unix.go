@@ -63,7 +63,7 @@ func WaitOutput(file *os.File, timeout time.Duration) error {
 	}
 	polled := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
 	// macOS reports that the other end has closed only if POLLOUT is requested. It may return
-	// POLLNVAL for a terminal, so that is no error.
+	// POLLNVAL for a terminal, so that is not an error.
 	if _, err := unix.Poll(polled, 0); err == nil && polled[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0 {
 		return unix.EPIPE
 	}

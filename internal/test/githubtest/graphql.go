@@ -7,7 +7,7 @@ import (
 )
 
 // graphQL answers the three queries of gh pr checks, which it tells apart by their words. It is
-// no GraphQL server.
+// not a GraphQL server.
 func (q request) graphQL() answer {
 	var asked struct {
 		Query     string
@@ -42,7 +42,7 @@ func (q request) graphQL() answer {
 	return q.unknown()
 }
 
-// rollup has the check runs and statuses of a pull request's head, also those of runs that a newer
+// rollup has the check runs and statuses of a pull request's head, including those of runs that a newer
 // one has superseded. A run without jobs has none.
 func (p *Pull) rollup() object {
 	r, sha := p.repo, p.head.after

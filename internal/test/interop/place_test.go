@@ -117,8 +117,8 @@ func badPlaces() []badPlace {
 		}, []string{"folder", "name another file"}},
 		{"text file", func(t *testing.T, s *site, _ binary) {
 			write(t, s.db, strings.Repeat("these are the notes of somebody\n", 100))
-		}, []string{"no SQLite database", "name another file"}},
-		{"short text file", func(t *testing.T, s *site, _ binary) { write(t, s.db, "x") }, []string{"no SQLite database", "name another file"}},
+		}, []string{"not an SQLite database", "name another file"}},
+		{"short text file", func(t *testing.T, s *site, _ binary) { write(t, s.db, "x") }, []string{"not an SQLite database", "name another file"}},
 		{"foreign database", func(t *testing.T, s *site, _ binary) {
 			foreign, err := os.ReadFile("testdata/foreign.db")
 			if err != nil {

@@ -34,8 +34,7 @@ func newCrowd(t *testing.T) *crowd {
 }
 
 // work lets everyone run one process after the other until the time is over and
-// every puller has got something; pull is one turn of a puller. Nothing waits
-// for nothing: what is slow is the machine's.
+// every puller has got something; pull is one turn of a puller.
 func (c *crowd) work(pull func(i int) []printed) {
 	end := time.Now().Add(scale(1500*time.Millisecond, 5*time.Second))
 	last := end.Add(patience)

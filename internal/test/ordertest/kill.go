@@ -18,7 +18,7 @@ const (
 	lastWords      = "the table of lines exists"
 )
 
-// killingStore kills its process in a transaction that has raised the schema, before the commit.
+// killingStore kills its process in a transaction that has migrated the schema, before the commit.
 type killingStore struct{ storage.Store }
 
 func (k killingStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
@@ -40,7 +40,7 @@ func (k killingStore) Update(ctx context.Context, fn func(storage.Writer) error)
 	})
 }
 
-// KillDuringRaise checks that a process that is killed while it raises the schema changes nothing. That process runs
+// KillDuringRaise checks that a process that is killed while it migrates the schema changes nothing. That process runs
 // the calling test again, which must be a top-level one. newDatabase returns a path or an address for open.
 func KillDuringRaise(t *testing.T, newDatabase func() string, open func(*testing.T, string) storage.Store) {
 	if database := os.Getenv(victimVariable); database != "" {

@@ -147,7 +147,7 @@ func (p *program) begin(id int64) {
 	p.attempts++
 	at := slices.IndexFunc(p.jobs, func(job inbox.Item) bool { return job.ID == id })
 	if at < 0 {
-		p.t.Errorf("item %d has begun, and is no job", id)
+		p.t.Errorf("item %d has begun, and is not a job", id)
 		return
 	}
 

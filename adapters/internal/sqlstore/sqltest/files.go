@@ -90,7 +90,7 @@ func testWiderModes(t *testing.T, opener Opener) {
 	findings, err := store.Check(t.Context())
 	must(t, err)
 	if len(findings) > 0 {
-		t.Errorf("findings %q: a mode is no damage", findings)
+		t.Errorf("findings %q: a mode is not damage", findings)
 	}
 	for _, want := range []string{"0775", "0644"} {
 		if !strings.Contains(strings.Join(told, "\n"), want) {
@@ -193,7 +193,7 @@ func testForeignFiles(t *testing.T, opener Opener) {
 	} {
 		path := filepath.Join(t.TempDir(), name)
 		must(t, os.WriteFile(path, []byte(text), 0o600))
-		both(t, opener, path, domain.Foreign, "no SQLite database")
+		both(t, opener, path, domain.Foreign, "not an SQLite database")
 	}
 }
 

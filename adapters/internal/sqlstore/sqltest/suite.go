@@ -62,7 +62,7 @@ func topics() []topic {
 		{"restore replaces a database that lacks a table", testRestoreOverMissingTable},
 		{"restore and vacuum need no temporary folder", testWithoutTempFolder},
 		{"restore works while tables are created", testRestoreWhileTablesAreMade},
-		{"restore refuses what is no backup", testRestoreRefused},
+		{"restore refuses what is not a backup", testRestoreRefused},
 		{"restore replaces a damaged database", testRestoreDamaged},
 		{"nothing cached applies to restored items with the same ids", testRestoreSameIDs},
 		{"restore accepts a database of the old program", testRestoreOld},

@@ -42,7 +42,7 @@ type Outcome int
 // The values of Outcome. After the first two, nothing was stored, and nothing will be.
 const (
 	NotSent    Outcome = iota // or it has not got the lock within MaxDelay
-	RolledBack                // a usual transaction reports the cause, if that lasts
+	RolledBack                // a regular transaction reports the cause, if that lasts
 	Answered                  // each Dest has its row, which says whether the function has refused
 	Recovered                 // the last call was stored, and only RecoveryDest is valid
 )

@@ -134,6 +134,6 @@ END`, IsRecorded(schema, hidden), SkipNumbers, raiseSequences, DoubtPrompts, par
 // Opening is what a transaction has learned about its schema in the first round trip.
 type Opening struct {
 	Run                RunID
-	HasLines           bool // order by key has raised the schema's version
+	HasLines           bool // order by key has migrated the schema
 	HasLookupFunctions bool // the role can call the functions with unversioned.LookupSuffix
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// longLivedRounds is for how many rounds a base such as dev is taken to be no part of a stack, without a request.
+// longLivedRounds is for how many rounds a base such as dev is assumed not to be part of a stack, without a request.
 const longLivedRounds = 60
 
 // baseCache holds what has been read about the bases of branches, so that twenty pull requests into one base cost

@@ -31,7 +31,7 @@ const commentKey = "body"
 
 func lists(keys, key string) bool { return slices.Contains(strings.Fields(keys), key) }
 
-// Reduce returns what is kept of an answer, or nil if that is no JSON.
+// Reduce returns what is kept of an answer, or nil if it is not JSON.
 func (f Fields) Reduce(answer []byte) json.RawMessage {
 	return rewrite(answer, func(value any) any { return f.reduce("", value) })
 }
@@ -69,7 +69,7 @@ func (f Fields) reduceText(key, text string) string {
 	case lists(f.Links, key):
 		return reduceLink(text)
 	case key == commentKey && strings.TrimSpace(regexp.MustCompile(`(?s)<!--.*?-->`).ReplaceAllString(text, "")) == "":
-		return "" // its page shows nothing, so it is no mail
+		return "" // its page shows nothing, so it is not mail
 	case key == commentKey:
 		return Placeholder
 	}
@@ -89,7 +89,7 @@ func reduceLink(link string) string {
 	return "https://link.invalid" + regexp.MustCompile(`/actions/runs/\d+(/jobs?/\d+)?(/attempt/\d+)?|/check-runs/\d+$`).FindString(link)
 }
 
-// Shape returns the keys and types of an answer, or nil if that is no JSON. It leaves out the keys that look like data.
+// Shape returns the keys and types of an answer, or nil if it is not JSON. It leaves out the keys that look like data.
 func Shape(answer []byte) json.RawMessage { return rewrite(answer, shapeOf) }
 
 func shapeOf(value any) any {

@@ -65,7 +65,7 @@ func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 	return e
 }
 
-// reasonIn returns the server's own reason in the body of a refusal, or "" if that is no JSON, as from a proxy.
+// reasonIn returns the server's own reason in the body of a refusal, or "" if it is not JSON, as from a proxy.
 func reasonIn(body io.Reader) string {
 	var refusal struct {
 		Message, Error string

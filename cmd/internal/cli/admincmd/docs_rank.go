@@ -57,7 +57,7 @@ func (s section) relevanceTo(phrases []string) (r relevance) {
 	return r
 }
 
-// countMentions counts the places at which a phrase begins a word, so "release" is no mention of "lease".
+// countMentions counts the places at which a phrase begins a word, so "release" is not a mention of "lease".
 func countMentions(text, phrase string) (count int) {
 	parts := strings.Split(text, phrase)
 	for _, before := range parts[:len(parts)-1] {

@@ -80,7 +80,7 @@ func purgeRequest(env *cli.Env, cmd *cobra.Command, flags purgeFlags, queue stri
 		}
 		if request.Before, err = localtime.Past(flags.before, now, time.Local); err != nil {
 			return request, cli.Usage("use @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2d for two days ago"+localtime.FormsAdvice,
-				"--before %q is no time", domain.Shorten(flags.before))
+				"--before %q is not a valid time", domain.Shorten(flags.before))
 		}
 	}
 	return request, nil

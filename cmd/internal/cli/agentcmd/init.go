@@ -28,7 +28,7 @@ type initCall struct {
 	check, yes                       bool
 	wake, allow, watch, instructions bool
 	github                           bool                      // the older name of watch
-	servers                          map[forges.Kind]*[]string // the values of --gitlab and its like
+	servers                          map[forges.Kind]*[]string // the values of --gitlab and similar flags
 	every                            string
 
 	suggestsLogin bool // the recommendation left out watching, because the user is not logged in
@@ -192,7 +192,7 @@ func (c *initCall) checkFlags() error {
 	return inbox.CheckSubscriber(c.request.Role)
 }
 
-// checkServerFlags returns an error if --gitlab or its like is combined with a flag that contradicts it.
+// checkServerFlags returns an error if --gitlab or a similar flag is combined with a flag that contradicts it.
 func (c *initCall) checkServerFlags() error {
 	for _, forge := range forges.Listable() {
 		switch name := forge.Names[0]; {

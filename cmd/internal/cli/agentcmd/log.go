@@ -74,7 +74,7 @@ separated by tabs.`,
 		},
 	})
 	cmd.Flags().StringVar(&since, "since", "", "show all events from the last `DURATION`, such as 12h, or since a time")
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on, and print each new event")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep running, and print each new event")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd
 }

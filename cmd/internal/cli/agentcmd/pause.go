@@ -27,7 +27,7 @@ starts at once. It applies to all your sessions on this machine, or only to thos
 whose name or role is NAME, including sessions that you start later.
 
 Mail still comes with prompts and tool calls, but does not keep a turn going.
-A paused session keeps the jobs that it has, and takes no further one.
+A paused session keeps the jobs that it has, and takes no new ones.
 When the pause ends or is lifted, waiting mail wakes its session. A new pause can
 extend an earlier one, but never shortens it.
 

@@ -14,8 +14,8 @@ func Unsend(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unsend ID [--as ME]",
 		Short: "Take back an unread message",
-		Long: `Delete message ID if its recipient has not got it yet, and exit 3 otherwise. A
-mistyped name disappears from the lists with its last message.
+		Long: `Delete message ID if its recipient has not received it yet, and exit 3
+otherwise. A mistyped name disappears from the lists with its last message.
 
 ME defaults to TUNDISH_AS, then the calling session. With a name, only messages
 from that name are taken back.`,

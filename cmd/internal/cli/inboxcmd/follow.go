@@ -91,7 +91,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			}
 
 			pulled, err := follower.Pull(pullCtx, out.beginPull(request), out)
-			notedSkips.note(env, pulled.Skipped)
+			notedSkips.note(env, pulled.Skipped) // a failed pull reports them too
 			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
 			if errors.Is(err, errSlowReader) || writeTimedOut {
 				noteHidden(out.resume())

@@ -82,7 +82,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
 	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, also on a terminal")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, even on a terminal")
 	return cmd
 }
 

@@ -57,7 +57,7 @@ has --share one: waiting, running, retrying, done, dead or skipped.`,
 	return cmd
 }
 
-// explainOtherKind gives the error about an operand that is no item's id a better remedy, if the operand
+// explainOtherKind gives the error about an operand that is not an item's id a better remedy, if the operand
 // names something else.
 func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID error) error {
 	advice := ""

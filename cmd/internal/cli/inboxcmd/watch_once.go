@@ -25,7 +25,7 @@ func explainWatch(ctx context.Context, env *cli.Env, watch builds.Watch) error {
 	return cmp.Or(pollErr, err, env.Flush())
 }
 
-// recordWatch records one round in a new file, also if its polls fail (WATCH-2.6).
+// recordWatch records one round in a new file, even if its polls fail (WATCH-2.6).
 func recordWatch(ctx context.Context, env *cli.Env, watch builds.Watch, path string) error {
 	newWriteError := func(cause error) error {
 		return &domain.Error{Code: domain.IO, Text: "the recording cannot be written", Err: cause, Remedy: "name a new file in a folder that you can write to"}

@@ -18,7 +18,7 @@ func list(env *cli.Env) *cobra.Command {
 		Short: "List undelivered prompts",
 		Long: `List undelivered prompts, oldest first. A terminal gets a row for each, with the
 last eight characters of its id, which show, retry and dismiss accept. The cause
-of a trouble appears once for each workspace.
+of a problem appears once for each workspace.
 
 When piped, each prompt is one line with these fields: id, workspace, session,
 status, attempts= (failed sends), due=, unknown= (1 if the last send may have
@@ -26,7 +26,7 @@ arrived), reason= (why it is in error, is parked or awaits a turn), blocked=,
 prior_since= (when the receiver began deciding on an earlier attempt) and
 last_error=. --json includes the text.
 
-"outbox show ID" explains one prompt, also a delivered one.`,
+"outbox show ID" explains one prompt, even a delivered one.`,
 		Example:           "  tundish outbox list\n  tundish outbox list web ses_1 --json",
 		Args:              cli.Operands("[WORKSPACE]", "[SESSION]"),
 		ValidArgsFunction: completeEntries(env, 2),

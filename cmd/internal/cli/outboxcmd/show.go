@@ -23,9 +23,9 @@ func show(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "show ID",
 		Short: "Say what has become of a prompt",
-		Long: `Say what has become of the prompt whose ID "outbox accept" has printed: whether
+		Long: `Say what has become of the prompt whose ID "outbox accept" printed: whether
 it was delivered, or else what it waits for. If the receiver was mail:, also
-print its message and the replies to that. The last eight characters of the id
+print its message and the replies to it. The last eight characters of the id
 are enough. On a terminal, a prompt in trouble also gets the next command.
 
 The outbox forgets a dismissed prompt at once, and a delivered one after

@@ -19,7 +19,7 @@ func status(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
 		Short: "Say what is wrong with the outbox, and what to do",
-		Long: `On a terminal, count the undelivered prompts, and list the troubles of each
+		Long: `On a terminal, count the undelivered prompts, and list the problems of each
 workspace with their cause and the next command. Those under WAITING need nobody
 yet. The list ends after two screens, unless you give --all.
 
@@ -49,7 +49,7 @@ with an active worker. "outbox show ID" explains one prompt.`,
 			})
 		},
 	})
-	cmd.Flags().BoolVar(&all, "all", false, "list all troubles in words, even when piped")
+	cmd.Flags().BoolVar(&all, "all", false, "list all problems in words, even when piped")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print it as JSON")
 	return cmd
 }

@@ -33,7 +33,7 @@ type Standing string
 // The values of Standing.
 const (
 	Fine       Standing = "fine"
-	InProgress Standing = "in progress" // its old jobs only wait for their turn, as those of a night do
+	InProgress Standing = "in progress" // its old jobs are queued behind running jobs
 	HeldBack   Standing = "held back"   // by the rule Every
 	Deserted   Standing = "deserted"    // the subscription has no subscriber
 	Late       Standing = "late"

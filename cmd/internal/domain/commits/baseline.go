@@ -89,7 +89,7 @@ func (b Baseline) AfterUndoing(ignored []string, now Status) (_ Baseline, uncove
 	return b, uncovered
 }
 
-// isSpared is the one definition of a file that is no job's work (WORK-8.7).
+// isSpared is the one definition of a file that is not part of any job's work (WORK-8.7).
 func (b Baseline) isSpared(change Change) bool {
 	wasBuiltBefore := change.IsOnlyBuilt && b.built[change.Path]
 	return change.IsUsers || b.isHidden(change) || wasBuiltBefore

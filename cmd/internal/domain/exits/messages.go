@@ -41,7 +41,7 @@ func NewJudge() Judge {
 	}
 }
 
-// OutageOf returns what a message reports (WORK-3.5). An unknown error is no outage. isDecisive is false if the host
+// OutageOf returns what a message reports (WORK-3.5). An unknown error is not an outage. isDecisive is false if the host
 // only says that it tries again, so that an earlier message may give the reason.
 func (j Judge) OutageOf(m Message) (_ Outage, isDecisive bool) {
 	const requestTimeout, tooManyRequests = 408, 429

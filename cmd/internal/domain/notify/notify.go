@@ -41,7 +41,7 @@ type Entry struct {
 	// Group is shared by entries that have one cause. They get one notification, and no other for as long
 	// as any of them is listed.
 	Group string
-	// ToldSince is set for a plain stop. It is no news if the user has been called to Agent for something
+	// ToldSince is set for a plain stop. It is not news if the user has been called to Agent for something
 	// else since that Unix second (SEE-8.4).
 	ToldSince int64
 	// IsEarly is set for a plain stop that is not due yet, but that another notification may tell of meanwhile.

@@ -94,7 +94,7 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	next.LastComment = lastComment(pull, look.User, last)
 	was.Unread, was.HasOldChecks = false, false
 	was.Title, was.UpdatedAt, was.LastComment, next.Since = next.Title, next.UpdatedAt, next.LastComment, was.Since
-	if !last.RecordsMail { // facts that an earlier release has not stored are no change
+	if !last.RecordsMail { // facts that an earlier release has not stored are not a change
 		was.Base, was.IsIntoDefault, was.Below = next.Base, next.IsIntoDefault, next.Below
 		was.Rule, was.NeedsRebase, was.AppApprovals = next.Rule, next.NeedsRebase, next.AppApprovals
 	}

@@ -20,7 +20,7 @@ func (s Summary) IsRunning() bool {
 	return s.Checks == string(verdict.Pending) || len(s.Verdict.Running) > 0
 }
 
-// StillSince returns when the branch last made progress. While checks run, a review is no progress of theirs.
+// StillSince returns when the branch last made progress. While checks run, a review does not count as progress.
 func (s Summary) StillSince() int64 {
 	if s.IsRunning() && !s.Open.Queued {
 		return max(s.Since, s.ProgressAt)

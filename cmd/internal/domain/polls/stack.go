@@ -9,7 +9,7 @@ import (
 )
 
 // BelowOf returns the pull request on which others are stacked if they go into a branch. base is a poll of
-// that branch. The result is zero if the branch is no part of a stack (SEE-4.12).
+// that branch. The result is zero if the branch is not part of a stack (SEE-4.12).
 func BelowOf(base forge.Look) verdict.Below {
 	if len(base.Pulls) == 0 || IsLongLived(base) {
 		return verdict.Below{}

@@ -91,7 +91,7 @@ func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
 }
 
 // AfterPoll returns the summary of the next poll. isPushed says that the poller knows of a push of
-// the branch. A poll that fails in part is no change of the branch, so each wait keeps its age across it (SEE-4.10).
+// the branch. A poll that fails in part does not change the branch, so each wait keeps its age across it (SEE-4.10).
 func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Summary {
 	next, complete := s.followedBy(look, v, isPushed), s.LastComplete()
 	switch {

@@ -46,7 +46,7 @@ func (p Progress) SilenceAt(now Instant) time.Duration {
 // Health is what can be observed of a background process. The zero value means that none runs.
 type Health struct {
 	PID      int           // -1 if it is in another container
-	Silence  time.Duration // since it last recorded progress, also if it has ended
+	Silence  time.Duration // since it last recorded progress, even if it has ended
 	Error    string        // see Progress
 	Outdated bool          // an older program runs it
 	Retired  bool          // it still works, but asks for a successor with the environment of an open session

@@ -132,7 +132,7 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 }
 
 // JobsBlocker returns the blocker of a session that gets no more jobs until its user writes to it, or the zero
-// value. The user is told of it, also while no job waits (JOB-3.4).
+// value. The user is told of it, even while no job waits (JOB-3.4).
 func (f Facts) JobsBlocker() WakeBlocker {
 	if f.Worker.BarredAt == 0 {
 		return WakeBlocker{}

@@ -83,7 +83,7 @@ func (t Task) hasQueuedPromptAt(now int64) bool {
 
 func (t Task) isShort() bool { return t.EndedAt-t.GivenAt < shortTurn.Microseconds() }
 
-// GivenToTimer returns the task after a prompt that only starts a loop. That is no work of the user's.
+// GivenToTimer returns the task after a prompt that only starts a loop. That is not the user's work.
 func (t Task) GivenToTimer() Task {
 	t.GivenAt, t.WasLeft = 0, false
 	return t
@@ -105,7 +105,7 @@ func (t Task) Includes(end End) bool {
 }
 
 // OriginOfReminder returns the origin of a reminder that the agent has set at a time. One that it has set
-// while it worked for others is no work of the user's.
+// while it worked for others is not the user's work.
 func (t Task) OriginOfReminder(setAt int64) Origin {
 	if t.IsOvertaken && setAt > t.EndedAt {
 		return Sequel

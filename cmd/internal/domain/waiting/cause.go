@@ -166,7 +166,7 @@ func (f Facts) hasAllResults() bool {
 func (f Facts) hasSettled() bool { return !f.IsRunning() && f.KnownAt-f.Since >= polls.StartSeconds }
 
 // unansweredReviews returns the requests for changes that neither a push nor a new request for a review
-// has followed. An update from the base is no such push (SEE-9.4).
+// has followed. An update from the base is not such a push (SEE-9.4).
 func (f Facts) unansweredReviews() []verdict.Review {
 	return slices.DeleteFunc(slices.Clone(f.Open.Reviews), func(r verdict.Review) bool {
 		isOvertaken := r.Commit != f.Head && !slices.Contains(f.UpdatedFrom, r.Commit)

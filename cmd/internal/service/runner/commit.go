@@ -262,7 +262,7 @@ func (j *committedJob) setAside(ctx context.Context, result programResult) (bran
 		j.Note("unfinished work of job %d is on the branch %s", j.ID, unfinished.Branch)
 	}
 	if unfinished.HasCommits {
-		j.Note("the commits that were made during job %d, also any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branch)
+		j.Note("the commits that were made during job %d, including any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branch)
 	}
 	if unfinished.Place != "" {
 		j.Note("undoing job %d has replaced files whose exact content no commit has; they are kept in %s", j.ID, unfinished.Place)

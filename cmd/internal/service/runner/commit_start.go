@@ -40,7 +40,7 @@ func (r *runner) openWorktree(ctx context.Context) (err error) {
 	return r.explain(err, "--commit cannot begin")
 }
 
-// userPaths returns the checklist and the files of the database, which are no job's work (WORK-8.7).
+// userPaths returns the checklist and the files of the database, which are not part of any job's work (WORK-8.7).
 func (r *runner) userPaths() (paths []string) {
 	var names []string
 	if r.File != nil {

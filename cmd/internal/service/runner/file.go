@@ -85,7 +85,7 @@ func (f *File) reread() (hasChanged bool, _ error) {
 func (f *File) parse() (tasks.List, error) {
 	if filter, isDocument := tasks.SplitJSONFilter(f.content); isDocument {
 		lines := shell.Quote(f.name + ".lines")
-		return tasks.List{}, newRefusal(fmt.Sprintf("the file %q is one JSON document, so its lines are no tasks", f.name),
+		return tasks.List{}, newRefusal(fmt.Sprintf("the file %q is one JSON document, so its lines are not tasks", f.name),
 			fmt.Sprintf("to put each open task on a line of a new file, run jq -c %s <%s >%s", shell.Quote(filter), shell.Quote(f.name), lines))
 	}
 	if f.bySections {

@@ -83,7 +83,7 @@ func (o Options) checkNoCopyHasQueue(ctx context.Context, in *app.Inbox, claiman
 	return nil
 }
 
-// noteEarlierQueue warns if a new name repeats the tasks of another queue. That is no error, because a list may be meant
+// noteEarlierQueue warns if a new name repeats the tasks of another queue. That is not an error, because a list may be meant
 // to run twice (TASK-2.5).
 func (o Options) noteEarlierQueue(ctx context.Context, in *app.Inbox, claim tasks.Claim) {
 	if !o.IsNamed || len(claim.Queue.Jobs) > 0 {

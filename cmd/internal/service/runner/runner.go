@@ -53,7 +53,7 @@ type Options struct {
 	File       *File
 	IsNamed    bool // the user has chosen Subscription
 	IsOnServer bool
-	Database   string   // its path; empty if it is no file
+	Database   string   // its path; empty if it is not a file
 	OtherFlags []string // those of the command line that advice must repeat
 
 	Stdout, Stderr io.Writer // get the program's output

@@ -88,7 +88,7 @@ func readTail(path string, limit int64) (text string, written time.Time) {
 // Repository is the folder in which git keeps what all worktrees of a repository share.
 type Repository string
 
-// RepositoryOf returns the repository of a worktree. Ok is false if the folder is no worktree.
+// RepositoryOf returns the repository of a worktree. Ok is false if the folder is not a worktree.
 func RepositoryOf(worktree string) (_ Repository, ok bool) {
 	if !isWorktree(worktree) {
 		return "", false

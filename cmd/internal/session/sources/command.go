@@ -153,7 +153,7 @@ func (g guard) findProgram(word string, searchPath []string) (string, error) {
 	return path, err
 }
 
-// leadsThrough reports whether a folder is on the way to a file, also by a symbolic link. depth counts the links
+// leadsThrough reports whether a folder is on the way to a file, even by a symbolic link. depth counts the links
 // that have led to path.
 func leadsThrough(path string, folder os.FileInfo, depth int) bool {
 	const maxLinks = 40 // the limit of Linux

@@ -54,7 +54,7 @@ func eventsOfLines(output string) (events []source.Event, err error) {
 	return events, nil
 }
 
-// selection holds the expressions of a source. Both give JSON with sorted keys, also for a string.
+// selection holds the expressions of a source. Both give JSON with sorted keys, even for a string.
 type selection struct {
 	events ports.Query
 	id     ports.Query // gives null for an id that contains null; nil if the whole event is the id

@@ -32,7 +32,7 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 		return
 	case b.LastError != "":
 		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
-			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
+			"; then, to get all kept items again, including those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
 	}
 
 	pulled, took, err := timePull(ctx, in, b)

@@ -51,7 +51,7 @@ func (d *diagnosis) tryLogin(ctx context.Context, server forges.Server) {
 	case err != nil:
 		d.add(aboutLogin, settings.Unknown, forges.TextForPerson(err), "")
 	case account == "":
-		d.add(aboutLogin, settings.Unknown, server.Name+" does not say whose token it has got", "check the token's rights, and kind and api in watch.hosts")
+		d.add(aboutLogin, settings.Unknown, server.Name+" does not say whose token it received", "check the token's rights, and kind and api in watch.hosts")
 	default:
 		d.good(aboutLogin, server.Name+" accepts the token of "+domain.Shorten(account))
 	}

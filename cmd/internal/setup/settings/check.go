@@ -183,7 +183,7 @@ func whyUnusable(binary string) string {
 	case err != nil:
 		return "which does not exist"
 	case !info.Mode().IsRegular() || runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
-		return "which is no program"
+		return "which is not a program"
 	}
 	return ""
 }

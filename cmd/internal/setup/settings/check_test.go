@@ -53,7 +53,7 @@ func TestCheckNamesEachFaultWithARemedy(t *testing.T) {
 			}
 			return text
 		}},
-		{"gemini", "the program cannot be run", "which is no program", func(t *testing.T, d desk, text []byte) []byte {
+		{"gemini", "the program cannot be run", "which is not a program", func(t *testing.T, d desk, text []byte) []byte {
 			if err := os.Chmod(filepath.Join(d.place.Home, "bin", "tundish"), 0o600); err != nil {
 				t.Fatal(err)
 			}

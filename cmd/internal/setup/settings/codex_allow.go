@@ -67,7 +67,7 @@ func codexObstacles(p Place, in Inbox) (found []Finding) {
 			if _, err := exec.LookPath(server.Command); !tools {
 				found = append(found, Finding{Note, "mcp_servers.tundish in " + file + " is disabled", "set enabled to true"})
 			} else if err != nil && server.Command != "" {
-				found = append(found, bad("mcp_servers.tundish in "+file+" runs "+server.Command+", which is no program", "correct its command"))
+				found = append(found, bad("mcp_servers.tundish in "+file+" runs "+server.Command+", which is not a program", "correct its command"))
 			}
 		}
 	}

@@ -29,7 +29,7 @@ const (
 	submoduleMode = "160000"
 )
 
-// settings returns those of git on which the runner's guarantees rest. They overrule the user's, also in hooks
+// settings returns those of git on which the runner's guarantees rest. They overrule the user's, even in hooks
 // (WORK-8.17). A git that does not know one ignores it.
 func settings(runsHooks bool) (flags []string) {
 	all := []string{

@@ -62,7 +62,7 @@ func (s *shelter) vacate(changes []commits.Change) error {
 	return nil
 }
 
-// occupantOf returns the first part of a path below a folder that is no folder itself, or else the whole path. It returns
+// occupantOf returns the first part of a path below a folder that is not a folder itself, or else the whole path. It returns
 // "" if nothing is there. It follows no link.
 func occupantOf(folder, gitPath string) (name string, _ error) {
 	for part := range strings.SplitSeq(gitPath, "/") {

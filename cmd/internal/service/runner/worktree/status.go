@@ -91,7 +91,7 @@ func (w *Worktree) differences(ctx context.Context, command string, args ...stri
 	for pair := range slices.Chunk(records(output), 2) {
 		fields := strings.Fields(strings.TrimLeft(pair[0], "\n:")) // two modes, two objects and a letter
 		if len(pair) != 2 || len(fields) != 5 {
-			return nil, fmt.Errorf("git %s has printed %q, which is no change of a file", command, pair[0])
+			return nil, fmt.Errorf("git %s printed %q, which does not describe a changed file", command, pair[0])
 		}
 		changes = append(changes, commits.Change{
 			Path:         pair[1],
@@ -112,7 +112,7 @@ func (w *Worktree) hasUnfinishedOperation(ctx context.Context) (bool, error) {
 		}
 	}
 
-	// With reftable, two of those are no files. The list of tables changes with each reference.
+	// With reftable, two of those are not files. The list of tables changes with each reference.
 	tables, _ := os.ReadFile(filepath.Join(w.gitFolder, "reftable", "tables.list")) // other repositories have none
 	if string(tables) == w.tablesWithoutPick {
 		return false, nil
