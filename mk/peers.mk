@@ -73,7 +73,7 @@ $(WEBHOOKS):
 
 # No registry has GitLab's description. It is doc/api/openapi/openapi_v2.yaml in GitLab's source.
 gitlab: $(GLAB) ## check the test server for GitLab and the poller against glab, and against the OpenAPI description in the file GITLAB_OPENAPI, if that is set
-	@[ -f "$(GITLAB_OPENAPI)" ] || [ -z "$(GITLAB_OPENAPI)" ] || { echo "GITLAB_OPENAPI names $(GITLAB_OPENAPI), which is no file"; exit 1; }
+	@[ -f "$(GITLAB_OPENAPI)" ] || [ -z "$(GITLAB_OPENAPI)" ] || { echo "GITLAB_OPENAPI names $(GITLAB_OPENAPI), which is not a file"; exit 1; }
 	PATH="$(dir $(GLAB)):$$PATH" TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 ./cmd/internal/builds/gitlab
 	@[ -n "$(GITLAB_OPENAPI)" ] || echo "Not compared with GitLab's OpenAPI description, because GITLAB_OPENAPI is not set"
 

@@ -79,7 +79,7 @@ def test_worker_logs_in_privately(
 WRONG_ADDRESSES = [
     ("postgres:/app:{}@/shop", "neither a path nor an address"),
     ("dbname=shop password = {}", "a connection string"),
-    ("postgresql+asyncpg://app:{}@/shop", "no kind of database"),
+    ("postgresql+asyncpg://app:{}@/shop", "not a supported database"),
     ("postgres://app:{}?x@/shop", "cannot be separated"),
 ]
 
