@@ -47,7 +47,8 @@ func compilePattern(text, flags string) (*pattern, error) {
 		if bad, ok := errors.AsType[*syntax.Error](err); ok {
 			reason = string(bad.Code) + " `" + bad.Expr + "`"
 		}
-		return nil, fmt.Errorf("%s is not a valid regular expression: %s", gojq.Preview(text), reason)
+		// The wording stays as released: it is stored as a last error, and a filter can catch and compare it.
+		return nil, fmt.Errorf("%s is no regular expression: %s", gojq.Preview(text), reason)
 	}
 	size := patternSize(tree)
 	if size > maxPattern || size*tree.MaxCap() > 64*maxPattern {

@@ -25,9 +25,9 @@ func TestSubscribeRefusesWhatReachesOutsideTheItem(t *testing.T) {
 			`include "m"; .`:            {"modules", "at byte 1", "write the functions into"},
 			`"m" | modulemeta`:          {"modulemeta is not allowed", "at byte 7", "only their item"},
 			".payload | @yaml":          {"unknown format @yaml", "at byte 12", "known are"},
-			`.key | test("(")`:          {"not a valid regular expression", "at byte 8", "RE2"},
-			`.key | test("(?<=a)b")`:    {"not a valid regular expression", "at byte 8", "RE2"},
-			`.key | gsub("a{2000}";"")`: {"not a valid regular expression", "at byte 8", "RE2"},
+			`.key | test("(")`:          {"no regular expression", "at byte 8", "RE2"},
+			`.key | test("(?<=a)b")`:    {"no regular expression", "at byte 8", "RE2"},
+			`.key | gsub("a{2000}";"")`: {"no regular expression", "at byte 8", "RE2"},
 		} {
 			for _, flag := range []string{"--filter", "--template"} {
 				s.fails(b, 1, words, "subscribe", "n", "--as", "w", "--queue", "q", flag, text)
