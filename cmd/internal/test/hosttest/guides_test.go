@@ -79,14 +79,26 @@ func TestAWokenAgentCanAckAsItsMailSays(t *testing.T) {
 		name := "app." + strings.TrimSuffix(at.host.name(), "-code")
 		r.tundish("subscribe", "work", "--as", name, "--queue", "jobs", "--share", "one", "--consume", "on-ack")
 		rest() // for the end of the last turn
-		r.wakes([]*session{s}, func() string {
-			r.tundish("publish", "jobs", `"MAIL-review the invoice job"`)
-			return "MAIL-review the invoice job"
+
+		const job = "MAIL-review the invoice job"
+		advice := regexp.MustCompile(`\S*tundish ack \d+ --as \S+ --subscription work.*`)
+		ack := s.on(job, func(read string) call {
+			command := advice.FindString(read)
+			if command == "" {
+				t.Error("the mail does not say how to ack")
+			}
+			return s.host.shell(strings.Replace(command, "…", "Reviewed.", 1))
 		})
-		advice := regexp.MustCompile(`comes again: (\S*tundish ack \d+ --as \S+ --subscription work)`).FindStringSubmatch(s.last().text())
-		if advice == nil {
-			t.Fatal("the mail does not say how to ack")
+		before := s.last().Agent
+		r.tundish("publish", "jobs", `"`+job+`"`)
+		r.contains(s.unattended(ack), "acked ")
+
+		rest() // for a reminder, which must not come
+		if requests := s.last().Agent - before; requests != 2 {
+			t.Errorf("the session made %d requests, want one for the job and one for the result of its ack", requests)
 		}
-		r.contains(s.unattended(s.order(s.host.shell(advice[1]))), "acked ")
+		if copies := strings.Count(s.last().text(), job); copies != 1 {
+			t.Errorf("the session has the job %d times", copies)
+		}
 	})
 }
