@@ -2,6 +2,7 @@ package commits
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -19,13 +20,36 @@ func suggestsSecret(base string) bool {
 	return hasWord || hasPrefix || slices.Contains(extensions, path.Ext(name))
 }
 
-// IsCommonName reports whether a base name is too common to link a new file with an ignored one that has vanished.
-// isTracked says that a tracked file has that name too.
-func IsCommonName(base string, isTracked bool) bool {
+// IsCommonOutput reports whether an ignored path is a tool's output, with a name too common to link it with a new file.
+// isTracked says that a tracked file has that name too. Elsewhere, even an index.js may be ignored for its passwords.
+func IsCommonOutput(ignored string, isTracked bool) bool {
+	base := path.Base(ignored)
 	isInCaches := base == ".gitignore" || base == "README.md" // as in those of pytest and uv, which jobs delete freely
 	isEntryPoint := slices.Contains([]string{"index.js", "index.d.ts", "index.html", "index.css", "main.js", "main.css", "__init__.py"}, base)
-	return isInCaches || isEntryPoint || isTracked && !suggestsSecret(base)
+	isCommon := isEntryPoint || isTracked && !suggestsSecret(base)
+	isOutput := slices.ContainsFunc(foldersOf(ignored), isOutputFolder)
+	return isInCaches || isCommon && isOutput
 }
+
+func isOutputFolder(base string) bool {
+	names := []string{"build", "cache", "coverage", "dist", "gen", "generated", "htmlcov", "out", "output", "target"}
+	return slices.Contains(names, strings.TrimLeft(base, "._"))
+}
+
+func foldersOf(name string) []string {
+	return strings.FieldsFunc(path.Dir("/"+name), func(r rune) bool { return r == '/' })
+}
+
+// StaysTracked reports whether a file stays in git after an unstaged move to an ignored path. With another name it is
+// probably a backup, and a secret that enters a folder for secrets is meant to leave git.
+func StaysTracked(from, to string) bool {
+	isNewAndSecret := func(folder string) bool { return suggestsSecret(folder) && !slices.Contains(foldersOf(from), folder) }
+	hidesSecret := suggestsSecret(path.Base(to)) && slices.ContainsFunc(foldersOf(to), isNewAndSecret)
+	return path.Base(from) == path.Base(to) && !hidesSecret
+}
+
+// templateMark matches what sets the name of a template apart from that of the filled-in file, as in db.sample.php.
+var templateMark = regexp.MustCompile(`[._-](default|dist|example|sample|template)\b`)
 
 // StagedMoves returns the paths to which a job has moved tracked files, although git ignores those paths.
 //
@@ -37,10 +61,14 @@ func (b Baseline) StagedMoves(changes []Change) []string {
 	}
 
 	removed, added := map[likeness]int{}, map[likeness]int{}
+	hadTemplate := map[string]bool{}
 	for _, change := range changes {
 		base := path.Base(change.Path)
 		if change.IsDeleted && !change.IsNew() {
 			countLikenesses(removed, base, change.Old.Object)
+			if filledIn := templateMark.ReplaceAllString(base, ""); filledIn != base {
+				hadTemplate[filledIn] = true
+			}
 		} else if isCandidate(change) {
 			countLikenesses(added, base, change.New.Object)
 		}
@@ -54,7 +82,7 @@ func (b Baseline) StagedMoves(changes []Change) []string {
 			return false
 		case hasOrigin(likeness{base: base, object: change.New.Object}):
 			return true
-		case suggestsSecret(base):
+		case suggestsSecret(base), hadTemplate[base]:
 			return false
 		}
 		mayBeUsers := change.WasIgnored || IsWithin(change.Path, b.ignored)

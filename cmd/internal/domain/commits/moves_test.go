@@ -9,19 +9,36 @@ import (
 
 // Rules: WORK-8.19
 func TestNamesOfSecretsAreNeverCommon(t *testing.T) {
-	for base, want := range map[string]struct{ alone, ifTracked bool }{
-		".gitignore":   {alone: true, ifTracked: true},
-		"README.md":    {alone: true, ifTracked: true},
-		"index.js":     {alone: true, ifTracked: true},
-		"cart.js":      {ifTracked: true},
-		".npmrc":       {},
-		"id_rsa":       {},
-		"Settings.py":  {},
-		"database.yml": {},
+	for name, want := range map[string]struct{ alone, ifTracked bool }{
+		".gitignore":         {alone: true, ifTracked: true},
+		"README.md":          {alone: true, ifTracked: true},
+		"dist/index.js":      {alone: true, ifTracked: true},
+		"web/_build/cart.js": {ifTracked: true},
+		"config/index.js":    {},
+		"db.js":              {},
+		"dist/.npmrc":        {},
+		"dist/id_rsa":        {},
+		"dist/Settings.py":   {},
+		"dist/database.yml":  {},
 	} {
-		alone, ifTracked := IsCommonName(base, false), IsCommonName(base, true)
+		alone, ifTracked := IsCommonOutput(name, false), IsCommonOutput(name, true)
 		if alone != want.alone || ifTracked != want.ifTracked {
-			t.Errorf("%s is common: %v, and if it is tracked: %v", base, alone, ifTracked)
+			t.Errorf("%s is common: %v, and if it is tracked: %v", name, alone, ifTracked)
+		}
+	}
+}
+
+// Rules: WORK-8.18
+func TestBackupsAndHiddenSecretsLeaveGit(t *testing.T) {
+	for move, want := range map[[2]string]bool{
+		{"a.log", "auth/a.log"}:                 true,
+		{"a.log", "a.log.bak"}:                  false,
+		{"old/.env", ".env"}:                    true,
+		{"key.pem", "secrets/key.pem"}:          false,
+		{"certs/key.pem", "test/certs/key.pem"}: true,
+	} {
+		if got := StaysTracked(move[0], move[1]); got != want {
+			t.Errorf("after the move %q, the file stays tracked: %v", move, got)
 		}
 	}
 }
@@ -44,6 +61,7 @@ func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
 	check := table.Of(t, move, isMoved)
 	check("it has the name and the content", true, nil)
 	check("it was renamed", true, func(f *facts) { f.to.Path = "b.log" })
+	check("it was a template", false, func(f *facts) { f.from.Path, f.to.Path = "db.sample.php", "db.php" })
 	check("it is a copy", false, func(f *facts) { f.from.IsDeleted = false })
 	check("it is not staged", false, func(f *facts) { f.to.IsStaged = false })
 	check("it was deleted again", false, func(f *facts) { f.to.IsDeleted = true })

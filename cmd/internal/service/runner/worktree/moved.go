@@ -11,8 +11,8 @@ import (
 
 // This file follows the tracked files that a move could otherwise take out of git (WORK-8.18).
 
-// unstagedMoves returns the tracked files that were moved without git, and that its status lists only as ignored. A file
-// with another name is probably a backup, and a job that edits the ignore rules may mean to stop tracking it.
+// unstagedMoves returns the tracked files that were moved without git, and that its status lists only as ignored. A job
+// that edits the ignore rules may mean to stop tracking it.
 func (w *Worktree) unstagedMoves(status commits.Status) (changes []commits.Change) {
 	isOld := func(name string) bool { return w.originOf(name, w.ignored) == name }
 	newlyIgnored := slices.DeleteFunc(slices.Clone(status.Ignored), isOld)
@@ -23,7 +23,7 @@ func (w *Worktree) unstagedMoves(status commits.Status) (changes []commits.Chang
 	visit := func(fullPath string, entry fs.DirEntry, _ error) error {
 		name := w.nameOf(fullPath)
 		isFile := entry != nil && !entry.IsDir()
-		if isFile && path.Base(w.movedFrom(name)) == path.Base(name) {
+		if isFile && commits.StaysTracked(w.movedFrom(name), name) {
 			changes = append(changes, commits.Change{Path: name, IsUnstaged: true, IsUntracked: true})
 		}
 		return nil

@@ -91,33 +91,33 @@ func (w *Worktree) markUsers(changes []commits.Change) {
 }
 
 // markMoved sets WasIgnored. An edit often replaces a file, so a new one with the name of an ignored file that has
-// vanished is taken for that, unless the name is common.
+// vanished is taken for that, unless that was common output.
 func (w *Worktree) markMoved(changes []commits.Change) {
 	wasIgnored, hasVanished := map[string]bool{".": false}, map[string]bool{}
-	isFile := func(name string) bool { return !strings.HasSuffix(name, "/") }
+	mayBeSecret := func(name string) bool { return !strings.HasSuffix(name, "/") && !w.isCommonOutput(name) }
 
 	for i, change := range changes {
 		base := path.Base(change.Path)
 		if _, isKnown := hasVanished[base]; !isKnown {
-			hasVanished[base] = !w.isCommonName(base) && slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), isFile)
+			hasVanished[base] = slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), mayBeSecret)
 		}
 		changes[i].WasIgnored = w.wasIgnored(change.Path, wasIgnored) || change.IsNew() && hasVanished[base]
 	}
 }
 
-func (w *Worktree) isCommonName(base string) bool {
-	return commits.IsCommonName(base, len(w.tracked.byBase[base]) > 0)
+func (w *Worktree) isCommonOutput(ignored string) bool {
+	return commits.IsCommonOutput(ignored, len(w.tracked.byBase[path.Base(ignored)]) > 0)
 }
 
 // wasIgnored reports whether a file, or a folder above it, was ignored under any name when the job began. known has the
 // earlier answers.
 func (w *Worktree) wasIgnored(name string, known map[string]bool) bool {
 	if _, isKnown := known[name]; !isKnown {
-		originOf := w.originOf
-		if w.isCommonName(path.Base(name)) {
-			originOf = w.uneditedOriginOf
+		origin := w.originOf(name, w.ignored)
+		if w.isCommonOutput(origin) {
+			origin = w.uneditedOriginOf(name, w.ignored)
 		}
-		known[name] = originOf(name, w.ignored) != "" || w.wasIgnored(path.Dir(name), known)
+		known[name] = origin != "" || w.wasIgnored(path.Dir(name), known)
 	}
 	return known[name]
 }
