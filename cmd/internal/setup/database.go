@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -21,15 +22,13 @@ type Contents struct {
 	Bindings      []app.BindingStatus
 	Subscriptions []string // also those without subscribers
 	Leasing       []string // the subscriptions that lease their items, as those of workers do
-	// ExampleQueue is the queue name to use in suggested commands. It is one of the database's
-	// queues if there is a suitable one, and "ci" otherwise.
-	ExampleQueue string
+	ExampleQueue  string   // the queue to name in suggested commands
 }
 
 // ReadDatabase reads the database that flags such as --db select. It does not create a missing
 // database.
 func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err error) {
-	c.ExampleQueue = "ci"
+	c.ExampleQueue = advice.ExampleQueue(nil, nil)
 	db := d.DatabaseAt(flags)
 	configuration, path, err := db.Configuration()
 	if err != nil {
@@ -60,12 +59,11 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 			return err
 		}
 
-		for _, q := range queues {
-			if inbox.CheckSubscription(q.Queue) == nil && inbox.MailboxOwner(q.Queue) == "" {
-				c.ExampleQueue = q.Queue
-				break
-			}
+		names := make([]string, len(queues))
+		for i, q := range queues {
+			names[i] = q.Queue
 		}
+		c.ExampleQueue = advice.ExampleQueue(names, c.Leasing)
 		return nil
 	})
 	return c, err

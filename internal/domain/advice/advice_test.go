@@ -53,3 +53,21 @@ func TestOnlyAFreeNameIsSuggested(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SUB-6.2
+func TestExampleQueue(t *testing.T) {
+	for _, row := range []struct {
+		queues, leasing []string
+		want            string
+	}{
+		{want: "ci"},
+		{queues: []string{"emails", "news"}, leasing: []string{"sender"}, want: "emails"},
+		{queues: []string{"emails", "news"}, leasing: []string{"emails"}, want: "news"},
+		{queues: []string{"mail:ann", "two words"}, want: "ci"},
+		{leasing: []string{"ci"}, want: "QUEUE"},
+	} {
+		if got := ExampleQueue(row.queues, row.leasing); got != row.want {
+			t.Errorf("%+v: got %q", row, got)
+		}
+	}
+}

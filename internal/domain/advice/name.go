@@ -15,3 +15,17 @@ func FreeName(queue string, taken []string) string {
 	}
 	return name
 }
+
+// ExampleQueue returns the queue to suggest for an agent's first subscription, which gets the queue's name. That is
+// never the name of a subscription that leases, because the agent would join it and take its workers' jobs (SUB-6.2).
+// If none of the queues will do, the result is "ci", or else the placeholder QUEUE.
+func ExampleQueue(queues, leasing []string) string {
+	for _, queue := range slices.Concat(queues, []string{"ci"}) {
+		isValidName := inbox.CheckSubscription(queue) == nil
+		isMailbox := inbox.MailboxOwner(queue) != ""
+		if isValidName && !isMailbox && !slices.Contains(leasing, queue) {
+			return queue
+		}
+	}
+	return "QUEUE"
+}

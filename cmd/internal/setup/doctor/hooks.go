@@ -123,10 +123,11 @@ func subscriptionsOf(db setup.Contents, who string) (names []string) {
 }
 
 // subscribeLine returns a command line that subscribes who to an existing subscription, without
-// changing its rules. If there are only mailboxes, the command creates a new subscription.
+// changing its rules. It passes over mailboxes and subscriptions that lease, where a hook would take the messages or
+// jobs of others. If there are only those, the command creates a new subscription (SUB-6.2).
 func subscribeLine(db setup.Contents, who string, flags []string) string {
 	for _, b := range db.Bindings {
-		if inbox.MailboxOwner(b.Queue) == "" { // a mailbox has the messages of another agent
+		if inbox.MailboxOwner(b.Queue) == "" && !slices.Contains(db.Leasing, b.Subscription) {
 			return shell.Call(flags, "subscribe", b.Subscription, "--as", who)
 		}
 	}
