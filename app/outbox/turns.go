@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -83,6 +84,26 @@ func (s *Service) markBusy(ctx context.Context, asked Entry) error {
 		if err != nil || !isUnchanged(asked, entry) || !lanes.BeginsTurn(entry) {
 			return err
 		}
-		return w.Put(lanes.MarkBusy(entry, s.now()))
+
+		now := s.now()
+		began, err := recordWait(w, entry, now)
+		if err != nil {
+			return err
+		}
+		return w.Put(lanes.MarkBusySince(entry, began, now))
 	})
+}
+
+// recordWait returns when an entry began to wait for a turn to end. If that is now, it stores the time.
+func recordWait(w storage.LaneWriter, e Entry, now time.Time) (began time.Time, err error) {
+	record := lanes.WaitRecord(e, now)
+	stored, _, err := w.Dedupe(record.ClientMessageID)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	if lanes.ContinuesWait(e, stored, now) {
+		return stored.AcceptedAt, nil
+	}
+	return now, w.PutDedupe(record)
 }

@@ -231,3 +231,24 @@ func TestADelivererThatCannotTellIsRefusedTheOrderTurns(t *testing.T) {
 		}
 	})
 }
+
+// Rules: OUT-23.7
+func TestALongWaitForATurnIsNotedButIsNoAttempt(t *testing.T) {
+	bubble(t, func(r *rig) {
+		a := newAgents("s")
+		s := r.serviceFor(a, OrderTurns)
+		for _, id := range []string{r.accept(s, "s", "one"), r.accept(s, "s", "two")} {
+			for _, isLong := range []bool{false, false, true} {
+				r.serviceFor(a, OrderTurns).DeliverOnce(r.Context(), "w", "s", nil)
+				if e := r.entry(s, id); lanes.IsLongTurn(e) != isLong || !e.LastAttemptAt.IsZero() {
+					r.Errorf("want no attempt, and a long turn: %t; got %+v", isLong, e)
+				}
+				wait(30 * time.Minute)
+			}
+
+			a.endTurn("s")
+			s.DeliverOnce(r.Context(), "w", "s", nil)
+		}
+		a.expect(r, "one", "two")
+	})
+}

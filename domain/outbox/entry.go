@@ -57,7 +57,7 @@ type Entry struct {
 	Attempts       int       `json:"attempts"`                 // failed sends since the last retry
 	AttemptNo      int       `json:"attemptNo"`                // the number of the last send; never decreases
 	FailedNo       int       `json:"failedNo,omitempty"`       // number of the last send that has certainly failed
-	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began, or the wait for a turn to end
+	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began
 	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
 	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
 	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent or verified before this time; zero means now

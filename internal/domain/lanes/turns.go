@@ -1,15 +1,21 @@
 package lanes
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
 // BusyReason is the Reason of a pending entry whose session was in a turn when a worker last asked. The
-// entry's NextAttemptAt is the time of that answer, so the entry stays due. Its LastAttemptAt is when
-// the wait began (OUT-23.3).
+// entry's NextAttemptAt is the time of that answer, so the entry stays due (OUT-23.3).
 const BusyReason = "the agent has not finished its turn"
+
+// longTurnNote is the LastError of a marked entry that has waited longTurnTime (OUT-23.7).
+const longTurnNote = "the agent's turn has lasted at least an hour"
+
+// longTurnTime is how long an entry waits for one turn to end before that needs the user.
+const longTurnTime = time.Hour
 
 // renewalInterval is how often a worker stores that a turn still goes on.
 const renewalInterval = time.Minute
@@ -26,9 +32,7 @@ func BeginsTurn(e outbox.Entry) bool { return e.Status == outbox.StatusPending }
 // MarkBusy returns a pending entry with the record that its session is in a turn. The server has answered,
 // so an earlier outage is forgotten.
 func MarkBusy(e outbox.Entry, now time.Time) outbox.Entry {
-	if WaitForTurn(e, now) <= 0 {
-		e.LastAttemptAt = now
-	}
+	e = Unmarked(e)
 	e.Reason, e.NextAttemptAt = BusyReason, now
 	e.TransientFails = 0
 	if e.Attempts == 0 {
@@ -37,19 +41,40 @@ func MarkBusy(e outbox.Entry, now time.Time) outbox.Entry {
 	return e
 }
 
-// WaitForTurn returns how long a marked entry has waited as the first of its lane. It is 0 without a mark, and for a
-// mark of an earlier release, which stored no beginning.
-func WaitForTurn(e outbox.Entry, now time.Time) time.Duration {
-	if e.Reason != BusyReason || e.LastAttemptAt.IsZero() {
-		return 0
+// WaitRecord returns the record that an entry begins to wait for a turn now. The entry's own times have released
+// meanings, so this is a dedupe record under an id that no client can use (decision 33).
+func WaitRecord(e outbox.Entry, now time.Time) outbox.Dedupe {
+	return outbox.Dedupe{
+		Lane: e.Lane(), ClientMessageID: "\tturn " + e.ID, EntryID: e.ID,
+		Digest: fmt.Sprintf("after attempt %d", e.AttemptNo), AcceptedAt: now,
 	}
-	return now.Sub(e.LastAttemptAt)
 }
+
+// ContinuesWait reports whether an entry is still in the wait whose WaitRecord is stored.
+func ContinuesWait(e outbox.Entry, stored outbox.Dedupe, now time.Time) bool {
+	isSameAttempt := stored.Digest == WaitRecord(e, now).Digest
+	return e.Reason == BusyReason && isSameAttempt && !stored.AcceptedAt.After(now)
+}
+
+// MarkBusySince is MarkBusy, but also notes if the wait has become long.
+func MarkBusySince(e outbox.Entry, began, now time.Time) outbox.Entry {
+	e = MarkBusy(e, now)
+	if now.Sub(began) >= longTurnTime {
+		e.LastError = longTurnNote
+	}
+	return e
+}
+
+// IsLongTurn reports whether a marked entry has the note of MarkBusySince.
+func IsLongTurn(e outbox.Entry) bool { return e.LastError == longTurnNote }
 
 // Unmarked returns an entry without the record of MarkBusy.
 func Unmarked(e outbox.Entry) outbox.Entry {
 	if e.Reason == BusyReason {
 		e.Reason = ""
+	}
+	if IsLongTurn(e) {
+		e.LastError = ""
 	}
 	return e
 }

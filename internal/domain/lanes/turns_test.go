@@ -45,13 +45,16 @@ func TestMarkEndsAnOutageButKeepsFailedSends(t *testing.T) {
 // Rules: OUT-23.7
 func TestTheWaitForATurnBeginsWithItsFirstMark(t *testing.T) {
 	began := time.Unix(1_000_000, 0)
-	waitAfterNextMark := func(e outbox.Entry) time.Duration {
-		return WaitForTurn(MarkBusy(e, began.Add(time.Hour)), began.Add(2*time.Hour))
+	marked := MarkBusy(outbox.Entry{}, began)
+	type facts struct {
+		entry  outbox.Entry
+		stored outbox.Dedupe
 	}
 
-	check := table.Of(t, MarkBusy(outbox.Entry{}, began), waitAfterNextMark)
-	check("the mark is renewed", 2*time.Hour, nil)
-	check("a send has removed the mark", time.Hour, func(e *outbox.Entry) { *e = Unmarked(*e) })
-	check("an earlier release made the mark", time.Hour, func(e *outbox.Entry) { e.LastAttemptAt = time.Time{} })
-	check("its clock was ahead", time.Hour, func(e *outbox.Entry) { e.LastAttemptAt = began.Add(9 * time.Hour) })
+	check := table.Of(t, facts{marked, WaitRecord(marked, began)}, func(f facts) bool { return ContinuesWait(f.entry, f.stored, began.Add(time.Hour)) })
+	check("the mark is renewed", true, nil)
+	check("a send has removed the mark", false, func(f *facts) { f.entry = Unmarked(f.entry) })
+	check("an earlier release made the mark", false, func(f *facts) { f.stored = outbox.Dedupe{} })
+	check("it did so after another attempt", false, func(f *facts) { f.entry.AttemptNo++ })
+	check("the clock was ahead", false, func(f *facts) { f.stored.AcceptedAt = began.Add(9 * time.Hour) })
 }

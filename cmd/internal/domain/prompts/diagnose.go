@@ -66,8 +66,6 @@ const (
 	outageTries = 5
 	// unconfirmedTries is the same for verifications without a clear answer, and takes nine minutes.
 	unconfirmedTries = 10
-	// longTurnTime is how long a prompt waits for one turn to end before that needs the user.
-	longTurnTime = time.Hour
 	// pickupTime is how long a worker with routes of its own gets to take a prompt.
 	pickupTime = 5 * time.Second
 )
@@ -134,7 +132,7 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 		return Queued, Fine
 	}
 	if s.awaitsTurn(e) {
-		if lanes.WaitForTurn(e, s.Now) >= longTurnTime {
+		if lanes.IsLongTurn(e) {
 			return LongTurn, Stuck
 		}
 		return AwaitsTurn, Fine

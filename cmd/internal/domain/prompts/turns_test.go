@@ -10,6 +10,7 @@ import (
 // Rules: OUT-23.3, OUT-23.7
 func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
 	marked := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusy(c.e, ago(seconds)) } }
+	waited := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusySince(c.e, ago(seconds), now) } }
 	waiting := lanes.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
 	for name, want := range map[string]struct {
 		changes  []change
@@ -17,8 +18,8 @@ func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
 		cause    string
 		sessions int64
 	}{
-		"almost an hour":          {changes: []change{marked(3599), marked(0)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
-		"an hour":                 {changes: []change{marked(3600), marked(0)}, state: LongTurn, cause: lanes.BusyReason, sessions: 1},
+		"almost an hour":          {changes: []change{waited(3599)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"an hour":                 {changes: []change{waited(3600)}, state: LongTurn, cause: lanes.BusyReason, sessions: 1},
 		"after many other turns":  {changes: []change{marked(59)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
 		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
 		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, sessions: 1},
