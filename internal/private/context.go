@@ -11,17 +11,17 @@ import (
 )
 
 type (
-	urgentKey     struct{}
-	innerKey      struct{}
-	warningsKey   struct{}
-	cutKey        struct{}
-	notesKey      struct{}
-	allowanceKey  struct{}
-	cleanupKey    struct{}
-	boundsKey     struct{}
-	quietKey      struct{}
-	scanKey       struct{}
-	newestMailKey struct{}
+	urgentKey    struct{}
+	innerKey     struct{}
+	warningsKey  struct{}
+	cutKey       struct{}
+	notesKey     struct{}
+	allowanceKey struct{}
+	cleanupKey   struct{}
+	boundsKey    struct{}
+	quietKey     struct{}
+	scanKey      struct{}
+	screenKey    struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -176,14 +176,15 @@ func BoundReporter(ctx context.Context) func(subscription, subscriber string) {
 	return report
 }
 
-// WithNewestMailFirst makes OpenMail with the returned context treat a question whose sender no longer waits like
-// other mail. Screens need that order, and the released one must stay for programs (WEB-2.2).
-func WithNewestMailFirst(ctx context.Context) context.Context {
-	return context.WithValue(ctx, newestMailKey{}, true)
+// WithScreenOrder asks for what a screen needs, where the released order must stay for programs. With the returned
+// context, OpenMail treats a question whose sender no longer waits like other mail (WEB-2.2), and an overview lists
+// the last dead letters instead of the first (SEE-1.16).
+func WithScreenOrder(ctx context.Context) context.Context {
+	return context.WithValue(ctx, screenKey{}, true)
 }
 
-// IsNewestMailFirst reports whether ctx comes from [WithNewestMailFirst].
-func IsNewestMailFirst(ctx context.Context) bool { return ctx.Value(newestMailKey{}) != nil }
+// IsScreenOrder reports whether ctx comes from [WithScreenOrder].
+func IsScreenOrder(ctx context.Context) bool { return ctx.Value(screenKey{}) != nil }
 
 // WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an
 // application's database, *cleanup is set to a function that removes the inbox's rows from there (LIB-9.4).

@@ -6,6 +6,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // bulkOffer gives package app access to [private.Tx] without an exported name.
@@ -67,4 +68,13 @@ func (b bulkTx) Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([
 	query := "SELECT s.name FROM unnest($1::text[], $2::bigint[]) AS s (name, most), LATERAL (" +
 		fmt.Sprintf(exhaustedLeasesSQL, "s.name", "s.most", "$3", "$4") + " LIMIT 1) AS l"
 	return db.Collect(b.r.tx, func(name *string) []any { return []any{name} }, query, names, numbers, ended.UntilAtMost, ended.GrantedAfter)
+}
+
+var _ private.LastLeaseReader = bulkTx{}
+
+// LastLeases implements [private.LastLeaseReader].
+func (b bulkTx) LastLeases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	c := leaseConditions(subscription, query)
+	limit := hiddenLimit(fmt.Sprintf("$%d", len(c.args)+1))
+	return b.r.queryLeases(c.String()+" ORDER BY subscription DESC, item DESC"+limit, append(c.args, sqlLimit(query.Limit))...)
 }

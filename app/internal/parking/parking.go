@@ -14,19 +14,41 @@ import (
 // the lowest item first. It includes items whose last attempt has ended but that are not yet stored
 // as parked: see [ExhaustedLeases].
 func Leases(r txn.Reader, sub inbox.Subscription, now int64, limit int) ([]inbox.Lease, error) {
-	parked, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.ParkedLease, Limit: limit})
-	if err != nil || sub.Rules.Share != inbox.One {
-		return parked, err
-	}
-	due := ExhaustedLeases(sub.Rules, now)
-	due.Limit = limit
-	ended, err := r.Leases(sub.Name, due)
+	parked, err := readParked(r.Leases, sub, now, limit)
 	if err != nil {
 		return nil, err
 	}
-	parked = append(parked, ended...)
-	slices.SortFunc(parked, func(a, b inbox.Lease) int { return cmp.Compare(a.Item, b.Item) })
 	return parked[:min(limit, len(parked))], nil
+}
+
+// LastLeases is like [Leases], but leaves out the lowest items instead of the highest.
+func LastLeases(r txn.Reader, sub inbox.Subscription, now int64, limit int) ([]inbox.Lease, error) {
+	parked, err := readParked(r.LastLeases, sub, now, limit)
+	if err != nil {
+		return nil, err
+	}
+	return parked[max(0, len(parked)-limit):], nil
+}
+
+// readParked returns up to limit leases that are stored as parked, and as many exhausted ones, the lowest item first.
+func readParked(read func(string, storage.LeaseQuery) ([]inbox.Lease, error), sub inbox.Subscription, now int64, limit int) ([]inbox.Lease, error) {
+	parked, err := read(sub.Name, storage.LeaseQuery{State: storage.ParkedLease, Limit: limit})
+	if err != nil {
+		return nil, err
+	}
+
+	if sub.Rules.Share == inbox.One {
+		due := ExhaustedLeases(sub.Rules, now)
+		due.Limit = limit
+		ended, err := read(sub.Name, due)
+		if err != nil {
+			return nil, err
+		}
+		parked = append(parked, ended...)
+	}
+
+	slices.SortFunc(parked, func(a, b inbox.Lease) int { return cmp.Compare(a.Item, b.Item) })
+	return parked, nil
 }
 
 // ExhaustedLeases returns a query for the leases that were an item's last attempt and have ended by

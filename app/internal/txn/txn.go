@@ -20,6 +20,7 @@ type Reader interface {
 	storage.BulkReader        // a local store's Heads are whole items, and its Upcoming has no Heads
 	private.Versioned         // returns nil if the store has no versions
 	private.ContentIdentifier // returns nil if the store cannot detect a restore
+	private.LastLeaseReader   // some stores read all selected leases for it
 
 	// Caller says for whom the transaction runs, so that a refusal can advise in their terms.
 	Caller() advice.Caller

@@ -10,9 +10,12 @@ import (
 	"github.com/tundish-go/tundish/internal/private"
 )
 
+// ForScreen returns a context with which an overview lists the last dead letters of each subscription (SEE-1.16).
+func ForScreen(ctx context.Context) context.Context { return private.WithScreenOrder(ctx) }
+
 // ScreenStatus is Status in the order for a screen, which may have to leave out the last entries (SEE-1.16).
 func (s *Service) ScreenStatus(ctx context.Context, person string) (Status, error) {
-	status, err := s.Status(private.WithNewestMailFirst(ctx), person)
+	status, err := s.Status(private.WithScreenOrder(ctx), person)
 	if err != nil {
 		return Status{}, err
 	}
@@ -22,7 +25,7 @@ func (s *Service) ScreenStatus(ctx context.Context, person string) (Status, erro
 
 // ScreenMessages is WaitingMessages in the order for a screen (WEB-2.2).
 func (s *Service) ScreenMessages(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
-	return s.WaitingMessages(private.WithNewestMailFirst(ctx), o)
+	return s.WaitingMessages(private.WithScreenOrder(ctx), o)
 }
 
 // SortForScreen moves the dead letters behind the other problems, the newest first, because they pile up. Only the
@@ -45,5 +48,5 @@ func WithDeadLetters(all []app.SubscriptionStatus) []app.SubscriptionStatus {
 }
 
 func byLastDeath(a, b app.SubscriptionStatus) int {
-	return cmp.Compare(backlog.LastDeath(b.ParkedItems, b.Parked), backlog.LastDeath(a.ParkedItems, a.Parked))
+	return cmp.Compare(backlog.LastDeath(b.ParkedItems), backlog.LastDeath(a.ParkedItems))
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -73,5 +74,26 @@ func TestMetricsOfManyQueuesKeepTheNewestDeadLetters(t *testing.T) {
 	got := figures(t, all.String())
 	if _, hasOldest := got["queue_dead_letters 0"]; hasOldest || len(got) != maxSeries {
 		t.Error(got)
+	}
+}
+
+// Rules: SEE-1.16, WEB-2.3
+func TestOldPilesHideNoNewDeadLetter(t *testing.T) {
+	r := newRig(t)
+	r.clock.at.Store(noon - secondsPerDay)
+	for range 101 {
+		r.deadJob("old")
+		r.deadJob("pile")
+	}
+	r.clock.at.Store(noon - 1)
+	r.deadJob("single")
+	r.clock.at.Store(noon)
+	newest := r.deadJob("pile")
+
+	state, err := r.page.readState(t.Context())
+	r.must(err)
+	subs := service.WithDeadLetters(state.Subscriptions)
+	if subs[0].Queue != "pile" || subs[1].Queue != "single" || subs[0].ParkedItems[99].Item != newest {
+		t.Errorf("the page begins with %s up to item %d, and then %s", subs[0].Queue, subs[0].ParkedItems[99].Item, subs[1].Queue)
 	}
 }

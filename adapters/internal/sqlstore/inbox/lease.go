@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -24,6 +25,14 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 
 	where, args := leaseConditions(subscription, query)
 	return r.queryLeases(where+" ORDER BY l.item_id LIMIT ? + 0", append(args, sqlLimit(query.Limit))...)
+}
+
+var _ private.LastLeaseReader = Reader{}
+
+// LastLeases implements [private.LastLeaseReader].
+func (r Reader) LastLeases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	where, args := leaseConditions(subscription, query)
+	return r.queryLeases(where+" ORDER BY l.item_id DESC LIMIT ? + 0", append(args, sqlLimit(query.Limit))...)
 }
 
 // firstLeases is how many leases endedAmongFirst examines at most.

@@ -1,7 +1,6 @@
 package backlog
 
 import (
-	"math"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -67,10 +66,8 @@ func TestOnlyItsOwnSubscriptionsAwaitAClosedSession(t *testing.T) {
 }
 
 // Rules: SEE-1.16
-func TestUnlistedDeadLettersCountAsNew(t *testing.T) {
-	for count, want := range map[int64]int64{2: 9, 3: math.MaxInt64} {
-		if got := LastDeath([]inbox.Lease{{Until: 9}, {Until: 5}}, count); got != want {
-			t.Errorf("with %d dead letters: got %d, want %d", count, got, want)
-		}
+func TestTheLastDeathNeedNotBeThatOfTheLastItem(t *testing.T) {
+	if got := LastDeath([]inbox.Lease{{Until: 9}, {Until: 5}}); got != 9 {
+		t.Errorf("got %d, want 9", got)
 	}
 }
