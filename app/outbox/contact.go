@@ -17,6 +17,18 @@ func (s *Service) recordContact(workspace string, record func(*outage.Receiver) 
 	}
 }
 
+// skippedRepeats returns by how many tries a recovery shortens an entry's new round (OUT-14.9). A verifier gets all of
+// them, because it sends nothing.
+func (s *Service) skippedRepeats(route Route, e Entry, cause outage.Recovery) int {
+	if !s.policyFor(route).Idempotent {
+		return 0
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.receivers[e.WorkspaceID].SkippedRepeats(e.ID, cause, s.config.MaxVerifyAttempts)
+}
+
 // recordRestart notes that a recovery has restarted the verification of an entry.
 func (s *Service) recordRestart(e Entry, cause outage.Recovery) {
 	s.mu.Lock()

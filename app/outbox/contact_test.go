@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -66,4 +67,35 @@ func TestOnlyUnreachabilityEarnsASecondChance(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Rules: OUT-14.9
+func TestAnUnansweredPromptGetsThreeMoreSendsAndArrivesOnceItsSessionAnswers(t *testing.T) {
+	bubble(t, func(r *rig) {
+		var sends atomic.Int32
+		var isRepaired atomic.Bool
+		s := r.service(Options{Routes: []Route{{Idempotent: true}}, Config: Config{Tick: 5 * time.Minute}})
+		defer r.runBy(s, func(_ ctx, _, session string, _ Entry) error {
+			if session != "down" || isRepaired.Load() {
+				return nil
+			}
+			sends.Add(1)
+			return Ambiguous(errCut)
+		})()
+
+		for _, session := range []string{"healthy", "down", "healthy", "healthy"} {
+			r.accept(s, session, "text")
+			wait(8 * time.Hour)
+		}
+		if got := sends.Load(); got != 1+40+3 {
+			r.Errorf("it was sent %d times", got)
+		}
+
+		isRepaired.Store(true)
+		r.accept(s, "down", "another text")
+		wait(time.Hour)
+		if left := r.left(s); left != 0 {
+			r.Errorf("%d prompts are left after the session's return", left)
+		}
+	})
 }

@@ -95,15 +95,27 @@ func (s *Service) sweepEntryByLedger(ctx context.Context, route Route, e Entry) 
 // unknown and the route has a verifier or is idempotent.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
-	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) { return s.restartVerification(ctx, route, e) })
+	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) { return s.restartVerification(ctx, route, e, 0) })
 }
 
-// restartVerification is restartVerifications for one entry.
-func (s *Service) restartVerification(ctx context.Context, route Route, e Entry) (Sweep, error) {
+// restartVerification is restartVerifications for one entry. Its count of verifications begins at skipped.
+func (s *Service) restartVerification(ctx context.Context, route Route, e Entry, skipped int) (Sweep, error) {
 	if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
 		return Sweep{}, nil // the event does not apply, so no transaction is needed
 	}
-	return s.sweepEntry(ctx, route, e, outbox.Reached{})
+
+	return s.changeSweptEntry(ctx, e, func(w storage.LaneWriter) (eventResult, error) {
+		result, err := s.applyEvent(w, route, e.ID, outbox.Reached{}, false)
+		if err != nil {
+			return eventResult{}, err
+		}
+		if skipped == 0 || result.entry.Status != StatusVerifying {
+			return result, nil
+		}
+
+		result.entry.VerifyAttempts = skipped
+		return result, w.Put(result.entry)
+	})
 }
 
 // pageSize is how many entries forEachEntry reads at once.
@@ -157,6 +169,11 @@ func (s *Service) forEachEntry(ctx context.Context, query storage.EntryQuery, vi
 // sweepEntry applies an event to an entry, unless the entry has changed since it was
 // read.
 func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event outbox.Event) (Sweep, error) {
+	return s.changeSweptEntry(ctx, e, func(w storage.LaneWriter) (eventResult, error) { return s.applyEvent(w, route, e.ID, event, false) })
+}
+
+// changeSweptEntry runs change in a transaction, unless the entry has changed since it was read.
+func (s *Service) changeSweptEntry(ctx context.Context, e Entry, change func(storage.LaneWriter) (eventResult, error)) (Sweep, error) {
 	var result eventResult
 	err := s.store.UpdateLane(ctx, e.Lane(), func(w storage.LaneWriter) error {
 		result = eventResult{}
@@ -164,7 +181,7 @@ func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event ou
 		if err != nil || !ok || current.Version != e.Version {
 			return err
 		}
-		result, err = s.applyEvent(w, route, e.ID, event, false)
+		result, err = change(w)
 		return err
 	})
 

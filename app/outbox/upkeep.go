@@ -91,7 +91,7 @@ func (w *worker) restartVerifications(ctx context.Context, workspace string, rec
 			return Sweep{}, nil
 		}
 
-		done, err := w.s.restartVerification(ctx, route, e)
+		done, err := w.s.restartVerification(ctx, route, e, w.s.skippedRepeats(route, e, recovery))
 		if err != nil {
 			return Sweep{}, err
 		}

@@ -2,7 +2,8 @@
 // given-up prompts a worker verifies again (OUT-14.8, OUT-14.9).
 //
 // A silence is the time between two answers of a receiver. A prompt that fails all alone during one may have met an
-// outage, or may crash the receiver. Nothing tells those apart, so the prompt gets a second chance, but no third.
+// outage, or may crash the receiver. Nothing tells those apart, so the prompt gets a second chance. It gets a last one
+// when its own session answers, because that session alone may have been down.
 package outage
 
 import (
@@ -18,6 +19,8 @@ const (
 	// ownFaultFailures is how many of a prompt's failures in a row must each follow an answer about another prompt
 	// before they count as its own fault. The first may be a call that has hung since an outage.
 	ownFaultFailures = 2
+	// crashRepeats is how often a prompt that may crash its receiver is sent again if no outage was seen.
+	crashRepeats = 3
 	// forgetInterval is how often a Receiver looks for records that are older than MaxAge.
 	forgetInterval = time.Hour
 )
@@ -27,35 +30,46 @@ type Recovery struct {
 	IsFirstContact bool            // all do, because the worker cannot know of outages before its start
 	EndsOutage     bool            // all do
 	Suspects       map[string]bool // the ids of those that get their second chance
+	InSession      map[string]bool // the ids of those whose own session has answered
 }
 
 // CoversAll reports whether the recovery concerns the whole workspace.
 func (r Recovery) CoversAll() bool { return r.IsFirstContact || r.EndsOutage }
 
 // Covers reports whether the recovery concerns the prompt with the given id.
-func (r Recovery) Covers(id string) bool { return r.CoversAll() || r.Suspects[id] }
+func (r Recovery) Covers(id string) bool { return r.CoversAll() || r.Suspects[id] || r.InSession[id] }
 
 // IsEmpty reports whether the recovery concerns no prompt.
-func (r Recovery) IsEmpty() bool { return !r.CoversAll() && len(r.Suspects) == 0 }
+func (r Recovery) IsEmpty() bool {
+	return !r.CoversAll() && len(r.Suspects) == 0 && len(r.InSession) == 0
+}
 
 // Plus returns a recovery that covers both. Like append, it may reuse the storage of r.
 func (r Recovery) Plus(other Recovery) Recovery {
 	r.IsFirstContact = r.IsFirstContact || other.IsFirstContact
 	r.EndsOutage = r.EndsOutage || other.EndsOutage
-	if r.Suspects == nil {
-		r.Suspects = map[string]bool{}
-	}
-	maps.Copy(r.Suspects, other.Suspects)
+	r.Suspects = addAll(r.Suspects, other.Suspects)
+	r.InSession = addAll(r.InSession, other.InSession)
 	return r
+}
+
+// addAll adds more to ids, which may be nil, and returns the result.
+func addAll(ids, more map[string]bool) map[string]bool {
+	if ids == nil {
+		return maps.Clone(more)
+	}
+	maps.Copy(ids, more)
+	return ids
 }
 
 // Receiver is what one worker has seen of a workspace's receiver. It is not safe for concurrent use.
 type Receiver struct {
-	silence     int64                     // the number of the present silence, which is that of the answers so far
-	failedSends int                       // those of this silence that point to an outage
-	suspects    map[string]bool           // the prompts that get their second chance when this silence ends
-	prompts     map[string]failingPrompt  // by id
-	sessions    map[string]failingSession // by id
+	silence     int64                      // the number of the present silence, which is that of the answers so far
+	failedSends int                        // those of this silence that point to an outage
+	suspects    map[string]bool            // the prompts that get their second chance when this silence ends
+	prompts     map[string]failingPrompt   // by id
+	sessions    map[string]failingSession  // by id
+	bySession   map[string]map[string]bool // the prompts that get their last chance when their session answers
 	forgotAt    time.Time
 }
 
@@ -66,6 +80,9 @@ type failingPrompt struct {
 	loneFailures    int   // the failures in a row that each followed an answer about another prompt
 	failedQueries   int   // to the ledger, in a row
 	hadSecondChance bool
+	hadLastChance   bool
+	isUnanswered    bool // its last send had an unknown outcome
+	session         string
 }
 
 // failingSession is a session that has had no answer since one of its sends failed.
@@ -76,7 +93,12 @@ type failingSession struct {
 
 // NewReceiver returns a receiver with which the worker has had no contact.
 func NewReceiver() *Receiver {
-	return &Receiver{suspects: map[string]bool{}, prompts: map[string]failingPrompt{}, sessions: map[string]failingSession{}}
+	return &Receiver{
+		suspects:  map[string]bool{},
+		prompts:   map[string]failingPrompt{},
+		sessions:  map[string]failingSession{},
+		bySession: map[string]map[string]bool{},
+	}
 }
 
 // Sent records the outcome of a send. e is the prompt as it was during the send.
@@ -85,7 +107,11 @@ func (r *Receiver) Sent(e outbox.Entry, outcome outbox.Outcome, now time.Time) R
 	case outbox.Delivered:
 		return r.answered(e)
 	case outbox.TransientOutcome, outbox.UnknownOutcome:
-		r.promptFailed(e.ID, now)
+		r.promptFailed(e, now)
+		prompt := r.prompts[e.ID]
+		prompt.isUnanswered = outcome == outbox.UnknownOutcome
+		r.prompts[e.ID] = prompt
+
 		if isRepeatedCrash := e.Unknown && outcome == outbox.UnknownOutcome; !isRepeatedCrash {
 			r.sessionFailed(e.SessionID, now)
 		}
@@ -98,7 +124,7 @@ func (r *Receiver) Verified(e outbox.Entry, isConclusive bool, now time.Time) Re
 	if isConclusive {
 		return r.answered(e)
 	}
-	r.promptFailed(e.ID, now)
+	r.promptFailed(e, now)
 	return Recovery{}
 }
 
@@ -106,7 +132,7 @@ func (r *Receiver) Verified(e outbox.Entry, isConclusive bool, now time.Time) Re
 // about that same prompt has failed, because a ledger may work while sends do not.
 func (r *Receiver) Queried(e outbox.Entry, isAnswered bool, now time.Time) Recovery {
 	if !isAnswered {
-		r.promptFailed(e.ID, now)
+		r.promptFailed(e, now)
 		prompt := r.prompts[e.ID]
 		prompt.failedQueries++
 		r.prompts[e.ID] = prompt
@@ -127,21 +153,45 @@ func (r *Receiver) Queried(e outbox.Entry, isAnswered bool, now time.Time) Recov
 	return recovery
 }
 
+// SkippedRepeats returns how many of the limit's repeats to an idempotent receiver a recovery withholds from a prompt.
+func (r *Receiver) SkippedRepeats(id string, cause Recovery, limit int) int {
+	if cause.EndsOutage || !r.prompts[id].isUnanswered {
+		return 0
+	}
+	return max(0, limit-crashRepeats)
+}
+
 // Restarted records that a recovery has given a prompt a new round of verifications.
 func (r *Receiver) Restarted(id string, cause Recovery) {
 	prompt, isKnown := r.prompts[id]
 	if isKnown && !cause.EndsOutage {
 		prompt.hadSecondChance = true
+		prompt.hadLastChance = prompt.hadLastChance || cause.InSession[id]
 		r.prompts[id] = prompt
-		delete(r.suspects, id)
+		r.withdrawChances(id)
+	}
+}
+
+// withdrawChances keeps the next answer from restarting a prompt, unless that fails again first.
+func (r *Receiver) withdrawChances(id string) {
+	delete(r.suspects, id)
+
+	session := r.prompts[id].session
+	delete(r.bySession[session], id)
+	if len(r.bySession[session]) == 0 {
+		delete(r.bySession, session)
 	}
 }
 
 func (r *Receiver) answered(e outbox.Entry) Recovery {
+	r.withdrawChances(e.ID)
 	delete(r.prompts, e.ID)
-	delete(r.suspects, e.ID)
 	delete(r.sessions, e.SessionID)
-	return r.endSilence()
+
+	recovery := r.endSilence()
+	recovery.InSession = r.bySession[e.SessionID]
+	delete(r.bySession, e.SessionID)
+	return recovery
 }
 
 func (r *Receiver) endSilence() Recovery {
@@ -156,10 +206,10 @@ func (r *Receiver) endSilence() Recovery {
 	return recovery
 }
 
-func (r *Receiver) promptFailed(id string, now time.Time) {
+func (r *Receiver) promptFailed(e outbox.Entry, now time.Time) {
 	r.forgetOldFailures(now)
 
-	prompt, hasFailedBefore := r.prompts[id]
+	prompt, hasFailedBefore := r.prompts[e.ID]
 	if hasFailedBefore && prompt.lastSilence != r.silence {
 		prompt.loneFailures++
 	} else {
@@ -167,10 +217,17 @@ func (r *Receiver) promptFailed(id string, now time.Time) {
 	}
 	prompt.failedAt = now
 	prompt.lastSilence = r.silence
-	r.prompts[id] = prompt
+	prompt.session = e.SessionID
+	r.prompts[e.ID] = prompt
 
 	if !prompt.hadSecondChance && prompt.loneFailures < ownFaultFailures {
-		r.suspects[id] = true
+		r.suspects[e.ID] = true
+	}
+	if !prompt.hadLastChance {
+		if r.bySession[e.SessionID] == nil {
+			r.bySession[e.SessionID] = map[string]bool{}
+		}
+		r.bySession[e.SessionID][e.ID] = true
 	}
 }
 
@@ -199,8 +256,8 @@ func (r *Receiver) forgetOldFailures(now time.Time) {
 	maps.DeleteFunc(r.sessions, func(_ string, session failingSession) bool { return now.Sub(session.failedAt) > MaxAge })
 	for id, prompt := range r.prompts {
 		if now.Sub(prompt.failedAt) > MaxAge {
+			r.withdrawChances(id)
 			delete(r.prompts, id)
-			delete(r.suspects, id)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func play(events string) string {
 			now = now.Add(MaxAge + time.Second)
 		}
 
-		suspects := slices.Sorted(maps.Keys(recovery.Suspects))
+		suspects := slices.Sorted(maps.Keys(addAll(recovery.Suspects, recovery.InSession)))
 		for _, id := range suspects {
 			r.Restarted(id, recovery)
 		}
@@ -67,6 +67,7 @@ func TestOnlyAnOutageRestartsOtherPrompts(t *testing.T) {
 		{"lost:a ok lost-again:a lost-again:a ok", "first"},
 		{"ok lost:a lost-again:a lost-again:a ok lost-again:a lost-again:a ok", "first a"},
 		{"ok unclear:a unclear:a unclear:a ok", "first a"},
+		{"ok unclear:a1 ok unclear:a1 ok unclear:a1 ok:a2 unclear:a1 ok:a3", "first a1 a1"},
 		{"ok refused:a refused:a refused:a ok", "first"},
 		{"ok down:a down:a ok:a", "first"},
 		{"ok down:a down:a down:a ok:a ok", "first outage"},
@@ -130,4 +131,22 @@ func TestOnlyAGivenUpPromptGrowsStale(t *testing.T) {
 	check("sent exactly a week ago", false, func(e *outbox.Entry) { e.LastAttemptAt = now.Add(-MaxAge) })
 	check("it still waits", false, func(e *outbox.Entry) { e.Status = outbox.StatusPending })
 	check("restored, with no known send", false, func(e *outbox.Entry) { e.AcceptedAt, e.LastAttemptAt = now, time.Time{} })
+}
+
+// Rules: OUT-14.9
+func TestOnlyAPossibleCrashShortensARound(t *testing.T) {
+	type facts struct {
+		outcome outbox.Outcome
+		cause   Recovery
+		limit   int
+	}
+	check := table.Of(t, facts{outcome: outbox.UnknownOutcome, limit: 40}, func(f facts) int {
+		r := NewReceiver()
+		r.Sent(outbox.Entry{ID: "a"}, f.outcome, start)
+		return r.SkippedRepeats("a", f.cause, f.limit)
+	})
+	check("the send got no answer", 37, nil)
+	check("the receiver was unavailable", 0, func(f *facts) { f.outcome = outbox.TransientOutcome })
+	check("an outage has ended", 0, func(f *facts) { f.cause.EndsOutage = true })
+	check("the limit is low", 0, func(f *facts) { f.limit = 2 })
 }
