@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,13 +13,47 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-const day = 24 * time.Hour
+const (
+	day       = 24 * time.Hour
+	monthTick = 20 * time.Minute
+)
 
 // monthRoute says how the workers of a simulated month can resolve an unknown outcome.
 type monthRoute struct{ isIdempotent, hasVerifier, hasLedger bool }
 
 // monthCost counts the calls for the prompts that always fail.
-type monthCost struct{ sends, verifications, queries int }
+type monthCost struct {
+	sends                  int
+	verifications, queries []monthCall
+}
+
+// monthCall is a call about the only prompt of a session.
+type monthCall struct {
+	session string
+	at      time.Time
+}
+
+// wasVerifying reports whether a call's prompt was in a round of verifications at the time of the call.
+func (c monthCost) wasVerifying(call monthCall) bool {
+	return slices.ContainsFunc(c.verifications, func(other monthCall) bool {
+		return other.session == call.session && other.at.Sub(call.at).Abs() < monthTick
+	})
+}
+
+// skippedQueries counts the queries of another month that this one has saved only because it was still verifying the
+// prompt. Sweeps follow the clock, but ask only about given-up prompts, so fewer verifications mean more queries.
+func (c monthCost) skippedQueries(other monthCost) (count int) {
+	for _, query := range other.queries {
+		if c.wasVerifying(query) && !other.wasVerifying(query) {
+			count++
+		}
+	}
+	return count
+}
+
+func (c monthCost) String() string {
+	return fmt.Sprintf("%d sends, %d verifications, %d queries", c.sends, len(c.verifications), len(c.queries))
+}
 
 // monthReceiver is a receiver with outages. A prompt's text says how the receiver treats it:
 //
@@ -73,7 +108,7 @@ func (m *monthReceiver) verify(_ context.Context, _, session string, e Entry) Ve
 	defer m.mu.Unlock()
 	switch {
 	case strings.HasPrefix(session, "fails"):
-		m.cost.verifications++
+		m.cost.verifications = append(m.cost.verifications, monthCall{session, time.Now()})
 		return VerdictInconclusive
 	case m.isDown:
 		return VerdictInconclusive
@@ -86,8 +121,11 @@ func (m *monthReceiver) verify(_ context.Context, _, session string, e Entry) Ve
 func (m *monthReceiver) query(_ context.Context, _, session, id string, _ uint32) (string, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if strings.HasPrefix(session, "fails") {
-		m.cost.queries++
+
+	// A query asks about a second attempt only if the ledger is up, so the calls of one moment count once.
+	call := monthCall{session, time.Now()}
+	if strings.HasPrefix(session, "fails") && !slices.Contains(m.cost.queries, call) {
+		m.cost.queries = append(m.cost.queries, call)
 	}
 
 	switch {
@@ -115,13 +153,11 @@ func (route monthRoute) fateOf(text string) (arrivals int, isLeft bool) {
 }
 
 // startMonthWorkers starts two workers whose ticks alternate, so that a seed decides which of them gets a prompt.
-// Their rounds of verifications end between two sweeps, because a sweep would skip a prompt that is being verified.
 func (r *rig) startMonthWorkers(route monthRoute, receiver *monthReceiver) (stop func()) {
-	const tick = 20 * time.Minute
 	start := func() func() {
 		s, err := New(Options{
 			Store: r.other(), Routes: []Route{{Idempotent: route.isIdempotent}},
-			Config: Config{Tick: tick, ParkedSweepInterval: day, DedupeTTL: time.Second, MaxVerifyAttempts: 12},
+			Config: Config{Tick: monthTick, ParkedSweepInterval: day, DedupeTTL: time.Second},
 		})
 		r.must(err)
 		if route.hasVerifier {
@@ -130,7 +166,7 @@ func (r *rig) startMonthWorkers(route monthRoute, receiver *monthReceiver) (stop
 		if route.hasLedger {
 			s.SetLedgerProbe(receiver.query)
 		}
-		defer wait(tick / 2)
+		defer wait(monthTick / 2)
 		return r.runBy(s, receiver.deliver)
 	}
 
@@ -148,9 +184,12 @@ func (r *rig) playMonth(seed uint64, route monthRoute, healthyPerDay int) monthC
 	stop := r.startMonthWorkers(route, receiver)
 
 	client, texts := r.service(Options{}), map[string]string{}
+	counts := map[string]int{} // by kind, so that a failing session has the same name with any traffic
 	accept := func(batch ...string) {
 		for _, text := range batch {
-			session := fmt.Sprintf("%.5s-%d", text, len(texts))
+			kind, _, _ := strings.Cut(text, ":")
+			counts[kind]++
+			session := fmt.Sprintf("%s-%d", kind, counts[kind])
 			texts[r.accept(client, session, text)] = text
 		}
 	}
@@ -211,8 +250,9 @@ func TestAMonthOfTrafficGivesFailingPromptsNoMoreAttempts(t *testing.T) {
 				bubble(t, func(r *rig) { quiet = r.playMonth(seed, route, 15) })
 				bubble(t, func(r *rig) { busy = r.playMonth(seed, route, 150) })
 
-				t.Logf("quiet: %+v, busy: %+v", quiet, busy)
-				if busy.sends > quiet.sends || busy.verifications > quiet.verifications || busy.queries > quiet.queries {
+				skipped := quiet.skippedQueries(busy)
+				t.Logf("quiet: %v, and %d skipped; busy: %v", quiet, skipped, busy)
+				if busy.sends > quiet.sends || len(busy.verifications) > len(quiet.verifications) || len(busy.queries) > len(quiet.queries)+skipped {
 					t.Error("ten times the traffic causes more calls for the failing prompts")
 				}
 			})
