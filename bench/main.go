@@ -44,6 +44,7 @@ type options struct {
 	prompts    string
 	peer       string
 	contention bool
+	builds     bool
 	dir        string
 	bin        string
 }
@@ -72,10 +73,11 @@ func main() {
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.StringVar(&o.backlog, "backlog", "", "scan 10,000 webhooks with a recipe, beside the builds of an earlier release in this folder")
 	flag.StringVar(&o.idle, "idle", "", "measure 1, 10 and 50 idle sessions beside the builds of an earlier release in this folder; also with -server")
+	flag.BoolVar(&o.builds, "builds", false, "compare both builds at publishes, bulk inserts, backups and jobs")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes, also without the queue for the lock")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
-	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load, -piles and -fleet also take embedded-cgo, embedded-wasm, replica and river from it")
+	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -builds, -load, -piles and -fleet also take embedded-cgo, embedded-wasm, replica and river from it")
 	flag.Parse()
 
 	// The folder of the databases may be large, and in memory: it must go.
@@ -126,6 +128,8 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 		return hooks(ctx, dir, programs, o)
 	case o.backlog != "":
 		return backlog(ctx, dir, programs, o.backlog)
+	case o.builds:
+		return compareBuilds(ctx, dir, programs, o)
 	case o.idle != "":
 		return idle(ctx, dir, programs, o)
 	case o.history != "":
