@@ -61,6 +61,26 @@ func TestKilledRPCServerLosesNoUnwrittenItem(t *testing.T) {
 	})
 }
 
+// A client may reuse an id as soon as it has the response, while the server still cleans up after that call.
+// Rules: RPC-4.1
+func TestRPCCallWithAReusedIDCanBeCancelled(t *testing.T) {
+	const pullAndCancel = `{"jsonrpc":"2.0","id":1,"method":"pull","params":{"subscription":"s","wait":60}}
+{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":1}}`
+
+	dir := t.TempDir()
+	run(t, builds[0], dir, "", "subscribe", "s", "--as", "w", "--queue", "q")
+	s := startProgram(t, builds[0], dir, "rpc", "--as", "w")
+
+	for range 1000 {
+		if _, err := fmt.Fprintln(s.to, pullAndCancel); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.answer(t); !strings.Contains(got, `"error"`) {
+			t.Fatalf("the pull was not cancelled: %s", got)
+		}
+	}
+}
+
 // A pull that waits gets what another call publishes after it, and one that is cancelled
 // takes nothing.
 // Rules: RPC-4.1

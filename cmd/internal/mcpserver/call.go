@@ -22,6 +22,9 @@ type call struct {
 	conversation string      // the host's id for the conversation, if it sent one
 	cancelled    atomic.Bool // the host has cancelled the call, so it must get no response
 
+	// stopWaiting cancels a call of plain JSON-RPC that may wait. Only the reading goroutine uses it.
+	stopWaiting context.CancelFunc
+
 	mu       sync.Mutex
 	delivery *delivery // set if the response carries items; guarded by mu
 }

@@ -201,13 +201,21 @@ func (c *conn) register(message jsonrpc.Message) bool {
 // markCancelled marks the call that a message cancels, if any. MCP forbids a response to such a
 // call (MCP-7).
 func (c *conn) markCancelled(message jsonrpc.Message) {
-	if id, ok := cancelledID(message); ok && !c.isPlainRPC {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if target := c.openCalls[id]; target != nil {
-			target.cancelled.Store(true)
-		}
+	if target := c.callCancelledBy(message); target != nil && !c.isPlainRPC {
+		target.cancelled.Store(true)
 	}
+}
+
+// callCancelledBy returns the unanswered call that a message cancels, or nil.
+func (c *conn) callCancelledBy(message jsonrpc.Message) *call {
+	id, isCancellation := cancelledID(message)
+	if !isCancellation {
+		return nil
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.openCalls[id]
 }
 
 // waitForCalls waits until all calls are answered, or the connection is closed.

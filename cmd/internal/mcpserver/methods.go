@@ -31,9 +31,8 @@ type methodServer struct {
 	waitingCalls sync.WaitGroup // the goroutines of calls that may wait
 	consumers    sync.RWMutex   // each running consume holds a read lock; shutdown takes the write lock
 
-	mu       sync.Mutex                        // guards the fields below
-	cancels  map[jsonrpc.ID]context.CancelFunc // cancels each call that may wait
-	jobs     map[int64]chan<- error            // receives the result of each job that the caller has not finished
+	mu       sync.Mutex             // guards the fields below
+	jobs     map[int64]chan<- error // receives the result of each job that the caller has not finished
 	lastJob  int64
 	writeErr error // the last error from writing the output
 }
@@ -43,7 +42,7 @@ type methodServer struct {
 func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &methodServer{
 		server: &server{deps: deps, serviceLock: make(chan struct{}, 1), allowsAnySubscriber: true},
-		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{}, jobs: map[int64]chan<- error{},
+		conn:   newConn(deps), jobs: map[int64]chan<- error{},
 	}
 	s.publishSchema = sync.OnceValue(schemaOf[publishInput])
 	s.conn.flushPending = func() { s.flushPending(ctx) }
@@ -107,20 +106,14 @@ func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
-	s.mu.Lock()
-	s.cancels[request.ID] = cancel
-	s.mu.Unlock()
+	waiting := callOfRequest(request)
+	waiting.stopWaiting = cancel
 
 	s.waitingCalls.Go(func() {
-		defer func() {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			delete(s.cancels, request.ID)
-			cancel()
-		}()
+		defer cancel()
 		s.runMethod(ctx, request)
 	})
-	<-callOfRequest(request).yielded
+	<-waiting.yielded
 }
 
 func callOfRequest(request *jsonrpc.Request) *call {
@@ -142,11 +135,8 @@ func mayWait(request *jsonrpc.Request) bool {
 
 // cancel cancels the waiting call that a notification names. It ignores other notifications.
 func (s *methodServer) cancel(request *jsonrpc.Request) {
-	id, ok := cancelledID(request)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if cancel := s.cancels[id]; ok && cancel != nil {
-		cancel()
+	if target := s.conn.callCancelledBy(request); target != nil && target.stopWaiting != nil {
+		target.stopWaiting()
 	}
 }
 

@@ -269,5 +269,5 @@ func TestReaderWithoutSubscriptionsHasNothingNew(t *testing.T) {
 		}
 	}
 
-	newHouse(t, "").connect().bad("pull", args{"as": "reveiwer"}, "has no subscription")
+	newHouse(t, "").connect().bad("pull", args{"as": "stranger"}, "has no subscription")
 }
