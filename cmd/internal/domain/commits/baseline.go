@@ -40,7 +40,7 @@ type Status struct {
 	Ignored   []string // a folder ends with a slash
 	// Skipped has a digest of each file that git was told to skip. It is empty for one that is absent.
 	Skipped map[string]string
-	// Filters has the filter of each file that may be encrypted in git. It is read only when a job begins.
+	// Filters has the filter of each file that may be encrypted or stripped in git. It is read only when a job begins.
 	Filters map[string]string
 }
 

@@ -4,12 +4,16 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 )
 
-// MayEncrypt reports whether a value of git's attribute filter may keep a file's content out of commits. LFS only stores
-// it elsewhere, and nbstripout only drops the outputs of notebooks.
-func MayEncrypt(filter string) bool {
-	return !slices.Contains([]string{"unspecified", "unset", "set", "", "lfs", "nbstripout"}, filter)
+// notebookFilter drops the outputs of notebooks, and encrypts nothing.
+const notebookFilter = "nbstripout"
+
+// MayConceal reports whether a value of git's attribute filter may keep a file's content out of commits. LFS only stores
+// it elsewhere.
+func MayConceal(filter string) bool {
+	return !slices.Contains([]string{"unspecified", "unset", "set", "", "lfs"}, filter)
 }
 
 // MayLoseFilter reports whether some changes can have taken a file away from its filter, by moving it or by changing the
@@ -23,7 +27,7 @@ func (b Baseline) MayLoseFilter(changes []Change) bool {
 
 // ObstacleInFilters returns the files that might enter git in clear text (WORK-8.15). places has the present path of each
 // file of the baseline, under its old one. It lacks those that were not found, each of which may have become any new
-// file. filters has the present filter of those paths and of the changed ones.
+// file, or only a namesake if it is a notebook. filters has the present filter of those paths and of the changed ones.
 func (b Baseline) ObstacleInFilters(changes []Change, places, filters map[string]string) Obstacle {
 	work, _ := b.Split(changes)
 	newFiles := pathsOf(work, Change.IsNew)
@@ -31,7 +35,15 @@ func (b Baseline) ObstacleInFilters(changes []Change, places, filters map[string
 	var lost []string
 	for _, name := range slices.Sorted(maps.Keys(b.filters)) {
 		candidates := newFiles
-		if place, isFound := places[name]; isFound {
+		place, isFound := places[name]
+		isNotebook := b.filters[name] == notebookFilter
+		isConverted := !strings.Contains(path.Base(place), path.Ext(name))
+		switch {
+		case isNotebook && !isFound:
+			candidates = pathsOf(work, func(change Change) bool { return change.IsNew() && path.Base(change.Path) == path.Base(name) })
+		case isNotebook && isConverted:
+			continue
+		case isFound:
 			candidates = []string{place}
 		}
 

@@ -7,9 +7,9 @@ import (
 )
 
 // Rules: WORK-8.15
-func TestWhichFiltersMayEncrypt(t *testing.T) {
-	for filter, want := range map[string]bool{"git-crypt": true, "lfs": false, "nbstripout": false, "unspecified": false, "unset": false, "set": false, "": false} {
-		if got := MayEncrypt(filter); got != want {
+func TestWhichFiltersMayConceal(t *testing.T) {
+	for filter, want := range map[string]bool{"git-crypt": true, "lfs": false, "nbstripout": true, "unspecified": false, "unset": false, "set": false, "": false} {
+		if got := MayConceal(filter); got != want {
 			t.Errorf("%q: got %t", filter, got)
 		}
 	}
@@ -50,4 +50,29 @@ func TestFileWithoutItsFilterIsAnObstacle(t *testing.T) {
 	row("only one of two new files has its filter", lost, func(f *facts) { f.changes, f.filters = two, covered })
 	row("it was found with its filter", none, func(f *facts) { f.changes, f.places, f.filters = two, moved, covered })
 	row("it was found without", lost, func(f *facts) { f.changes, f.places = edited, moved })
+}
+
+// Rules: WORK-8.15
+func TestNotebookIsAnObstacleOnlyIfFoundWithoutItsFilter(t *testing.T) {
+	const notebook = "nb/a.ipynb"
+	type facts struct {
+		newFile, filter string
+		isSameFile      bool
+	}
+	row := table.Of(t, facts{newFile: "docs/b.ipynb", isSameFile: true}, func(f facts) string {
+		places := map[string]string{}
+		if f.isSameFile {
+			places[notebook] = f.newFile
+		}
+		baseline := Baseline{filters: map[string]string{notebook: notebookFilter}}
+		return describe(baseline.ObstacleInFilters([]Change{{Path: f.newFile}}, places, map[string]string{f.newFile: f.filter}))
+	})
+	lost, none := obstacle(LostFilter, notebook), obstacle(NoObstacle)
+
+	row("it was moved", lost, nil)
+	row("it has kept its filter", none, func(f *facts) { f.filter = notebookFilter })
+	row("it has become a script", none, func(f *facts) { f.newFile = "nb/a.py" })
+	row("it has become a backup", lost, func(f *facts) { f.newFile = "nb/a.ipynb.bak" })
+	row("it was replaced", none, func(f *facts) { f.isSameFile = false })
+	row("it was moved and rewritten", lost, func(f *facts) { *f = facts{newFile: "docs/a.ipynb"} })
 }

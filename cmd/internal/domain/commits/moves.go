@@ -43,9 +43,59 @@ func foldersOf(name string) []string {
 // StaysTracked reports whether a file stays in git after an unstaged move to an ignored path. With another name it is
 // probably a backup, and a secret that enters a folder for secrets is meant to leave git.
 func StaysTracked(from, to string) bool {
-	isNewAndSecret := func(folder string) bool { return suggestsSecret(folder) && !slices.Contains(foldersOf(from), folder) }
-	hidesSecret := suggestsSecret(path.Base(to)) && slices.ContainsFunc(foldersOf(to), isNewAndSecret)
+	hidesSecret := suggestsSecret(path.Base(to)) && entersSecretFolder(from, to)
 	return path.Base(from) == path.Base(to) && !hidesSecret
+}
+
+func entersSecretFolder(from, to string) bool {
+	isNewAndSecret := func(folder string) bool { return suggestsSecret(folder) && !slices.Contains(foldersOf(from), folder) }
+	return slices.ContainsFunc(foldersOf(to), isNewAndSecret)
+}
+
+// Removals returns the paths that some staged work removes, by base name. It omits files that have only changed folders.
+func Removals(work []Change) map[string][]string {
+	added := map[likeness]int{}
+	for _, change := range work {
+		if change.IsNew() {
+			added[likeness{base: path.Base(change.Path), object: change.New.Object}]++
+		}
+	}
+
+	removals := map[string][]string{}
+	for _, change := range work {
+		like := likeness{base: path.Base(change.Path), object: change.Old.Object}
+		switch {
+		case !change.IsDeleted:
+		case added[like] > 0:
+			added[like]--
+		default:
+			removals[like.base] = append(removals[like.base], change.Path)
+		}
+	}
+	return removals
+}
+
+// EditedMoves returns the ignored namesakes of removed files that count as those files, moved and edited. New work has
+// the first claim: if cart.ts replaces cart.js, an ignored cart.js was probably compiled.
+func (b Baseline) EditedMoves(work, namesakes []Change) []string {
+	stemOf := func(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }
+	surplus := map[string]int{} // of new files over removed ones
+	for _, change := range slices.Concat(work, namesakes) {
+		if change.IsDeleted {
+			surplus[stemOf(change.Path)]--
+		} else if change.IsNew() {
+			surplus[stemOf(change.Path)]++
+		}
+	}
+
+	removals := Removals(work)
+	return pathsOf(namesakes, func(change Change) bool {
+		base := path.Base(change.Path)
+		isOrigin := func(from string) bool { return !entersSecretFolder(from, change.Path) }
+		hasOrigin := slices.ContainsFunc(removals[base], isOrigin) && surplus[stemOf(base)] <= 0
+		isInstalled := slices.Contains(foldersOf(change.Path), "node_modules")
+		return hasOrigin && !isInstalled && !suggestsSecret(base) && !b.isSpared(change)
+	})
 }
 
 // templateMark matches what sets the name of a template apart from that of the filled-in file, as in db.sample.php.

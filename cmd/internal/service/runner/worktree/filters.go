@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 )
 
-// filtersOf returns the filter of each of the files that may be encrypted in git.
+// filtersOf returns the filter of each of the files that may be encrypted or stripped in git.
 func (w *Worktree) filtersOf(ctx context.Context, names []string) (map[string]string, error) {
 	filters := map[string]string{}
 	if len(names) == 0 {
@@ -23,14 +23,14 @@ func (w *Worktree) filtersOf(ctx context.Context, names []string) (map[string]st
 	}
 
 	for fields := range slices.Chunk(strings.Split(output, "\x00"), 3) { // the path, the attribute and its value
-		if len(fields) == 3 && commits.MayEncrypt(fields[2]) {
+		if len(fields) == 3 && commits.MayConceal(fields[2]) {
 			filters[fields[0]] = fields[2]
 		}
 	}
 	return filters, nil
 }
 
-// checkFilters returns an error if staging some changes might put an encrypted file into git in clear text (WORK-8.15).
+// checkFilters returns an error if staging some changes might put into git what a filter has kept out (WORK-8.15).
 // It then unstages all work. Deletions must be staged, because git reads a missing .gitattributes from the index.
 func (w *Worktree) checkFilters(ctx context.Context, changes []commits.Change) error {
 	if !w.baseline.MayLoseFilter(changes) {

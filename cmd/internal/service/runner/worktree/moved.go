@@ -2,9 +2,11 @@ package worktree
 
 import (
 	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 )
@@ -13,22 +15,70 @@ import (
 
 // unstagedMoves returns the tracked files that were moved without git, and that its status lists only as ignored. A job
 // that edits the ignore rules may mean to stop tracking it.
-func (w *Worktree) unstagedMoves(status commits.Status) (changes []commits.Change) {
+func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
 	isOld := func(name string) bool { return w.originOf(name, w.ignored) == name }
 	newlyIgnored := slices.DeleteFunc(slices.Clone(status.Ignored), isOld)
 	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 || w.hasEditedIgnoreRules(status) {
 		return nil
 	}
 
+	return w.untrackedIn(newlyIgnored, func(name string) bool {
+		return w.wasTracked[name] || commits.StaysTracked(w.movedFrom(name), name)
+	})
+}
+
+// followNamesakes returns the ignored files that the job has moved or written, and that have the name of a file that
+// its work removes. hasNewMoves says that the next status will list some of them as work.
+func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change) (names []string, hasNewMoves bool) {
+	removals := commits.Removals(work)
+	if len(removals) == 0 {
+		return nil, false
+	}
+
+	staged := map[string]bool{}
+	for _, change := range work {
+		staged[change.Path] = true
+	}
+	namesakes := w.untrackedIn(status.Ignored, func(name string) bool {
+		isNamesake := len(removals[path.Base(name)]) > 0 && !staged[name]
+		return isNamesake && (w.originOf(name, w.tracked) != "" || w.wasWrittenByJob(name))
+	})
+	for _, namesake := range namesakes {
+		names = append(names, namesake.Path)
+	}
+	if w.hasEditedIgnoreRules(status) {
+		return names, false
+	}
+
+	w.markMoved(namesakes)
+	known := len(w.wasTracked)
+	for _, name := range w.baseline.EditedMoves(work, namesakes) {
+		w.wasTracked[name] = true
+	}
+	return names, len(w.wasTracked) > known
+}
+
+func (w *Worktree) wasWrittenByJob(name string) bool {
+	info, err := os.Lstat(w.pathOf(name))
+	if err != nil {
+		return false
+	}
+
+	const clockTick = 10 * time.Millisecond // by which the time of a file can lag
+	return info.ModTime().After(w.beganAt.Add(-clockTick))
+}
+
+// untrackedIn returns the selected files at or below some ignored paths.
+func (w *Worktree) untrackedIn(ignored []string, selects func(name string) bool) (changes []commits.Change) {
 	visit := func(fullPath string, entry fs.DirEntry, _ error) error {
 		name := w.nameOf(fullPath)
 		isFile := entry != nil && !entry.IsDir()
-		if isFile && commits.StaysTracked(w.movedFrom(name), name) {
+		if isFile && selects(name) {
 			changes = append(changes, commits.Change{Path: name, IsUnstaged: true, IsUntracked: true})
 		}
 		return nil
 	}
-	for _, name := range newlyIgnored {
+	for _, name := range ignored {
 		_ = filepath.WalkDir(w.pathOf(name), visit) // visit returns no error
 	}
 	return changes

@@ -1,6 +1,7 @@
 package worktree
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -12,7 +13,7 @@ import (
 type Work struct {
 	Changes       []commits.Change
 	IsCommitted   bool     // the branch's last commit has all of it
-	Exposed       []string // the files that the job has uncovered or staged, but that stay out because they are or were ignored
+	Exposed       []string // the files that the job has moved, uncovered or staged, but that stay out because they are or were ignored
 	DroppedCommit string   // the last of the job's own commits, if those have just been undone and their result is staged
 
 	spared  []commits.Change // the other differences between the baseline's commit and the index
@@ -48,8 +49,16 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 	}
 	uncommitted, _ := w.baseline.Split(status.Changes)
 	work.Changes, work.spared = w.baseline.Split(changes)
+
+	namesakes, hasNewMoves := w.followNamesakes(status, work.Changes)
+	if hasNewMoves {
+		whole, err := w.Stage(ctx) // they must pass the same checks as other work
+		whole.DroppedCommit = cmp.Or(work.DroppedCommit, whole.DroppedCommit)
+		return whole, err
+	}
+
 	work.IsCommitted = len(uncommitted) == 0
-	work.Exposed = w.withIgnored(w.baseline.Exposed(status))
+	work.Exposed = w.withIgnored(append(w.baseline.Exposed(status), namesakes...))
 	work.ignored = append(status.Ignored, work.Exposed...)
 	return work, w.checkNames(ctx, w.baseline.Unconfirmed(status, changes))
 }

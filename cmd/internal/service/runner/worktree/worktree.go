@@ -53,8 +53,9 @@ type Worktree struct {
 	baseline     commits.Baseline
 	skipped      []string   // the files that git was told to skip
 	ignored      knownFiles // those that it was told to ignore
-	filtered     knownFiles // those that it may encrypt
+	filtered     knownFiles // those that it may encrypt or strip
 	tracked      knownFiles // those that it tracks and does not skip
+	beganAt      time.Time
 	stagedByUser []commits.Change
 	checklist    heldFile
 	trialIndex   string // empty until a message is tried
@@ -223,6 +224,7 @@ func (w *Worktree) Begin(ctx context.Context) error {
 	w.ignored = w.identify(slices.Concat(status.Ignored, w.baseline.Exposed(status)))
 	w.filtered = w.identify(slices.Collect(maps.Keys(status.Filters)))
 	w.tracked = w.identify(shown)
+	w.beganAt = time.Now()
 	w.holdChecklist()
 	w.trialIndex = ""
 
