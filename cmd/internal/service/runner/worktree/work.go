@@ -52,6 +52,7 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 
 	namesakes, hasNewMoves := w.followNamesakes(status, work.Changes)
 	if hasNewMoves {
+		// A commit that was dropped must be reported, even after an error.
 		whole, err := w.Stage(ctx) // they must pass the same checks as other work
 		whole.DroppedCommit = cmp.Or(work.DroppedCommit, whole.DroppedCommit)
 		return whole, err
