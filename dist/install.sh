@@ -49,7 +49,7 @@ aarch64 | arm64) arch=arm64 ;;
 *) fail "there is no archive for $(uname -m); build from source" ;;
 esac
 
-# put FILE PATH replaces a file at once, also while the old program runs.
+# put FILE PATH replaces a file at once, even while the old program runs.
 put() {
 	mkdir -p "$(dirname "$to/$2")"
 	cp "$1" "$to/$2.new"

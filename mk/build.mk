@@ -13,7 +13,7 @@ STATIC_CC = $(shell printf 'int main(void) { return 0; }\n' | \
 DRIVER = $(if $(HAVE_CC),cgo,wasm)
 CGO    = $(if $(HAVE_CC),1,0)
 
-# Every go command has the same flags, also those that tests start. So each package is
+# Every go command has the same flags, including those that tests start. So each package is
 # compiled once, with and without cgo: SQLite alone takes a minute. netgo, osusergo and
 # a static link each save start-up time. Without symbols for debuggers, compiling and linking
 # are faster. The repository's state is left out, so that a build is the same in every clone.

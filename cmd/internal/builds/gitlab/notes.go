@@ -275,7 +275,7 @@ type profile struct {
 func (p profile) isValid() bool { return p.ID != 0 }
 
 // standingOf says whether an author counts as a collaborator: a person other than the user, with at least the role of
-// developer, also through a group. The bot of an access token has a role too, but may repeat what strangers wrote.
+// developer, even through a group. The bot of an access token has a role too, but may repeat what strangers wrote.
 func (poll *branchPoll) standingOf(ctx context.Context, project int64, author account) verdict.Permission {
 	if author.ID == 0 || strings.EqualFold(author.Username, poll.look.User) {
 		return verdict.Forbidden // the user needs no role to be quoted
