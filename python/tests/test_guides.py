@@ -87,10 +87,10 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
 
 
 def terminated_before(statement: str, program: str) -> str:
-    """Return a program whose handler gets SIGTERM before a statement, and then takes another second."""
+    """Return a program whose handler gets SIGTERM twice before a statement, and takes half a second after each."""
     assert program.count(statement) == 1
-    pause = "await asyncio.sleep(1)" if "async def" in program else "time.sleep(1)"
-    interrupted = program.replace(statement, f"os.kill(os.getpid(), signal.SIGTERM); {pause}; {statement}")
+    pause = "await asyncio.sleep(0.5)" if "async def" in program else "time.sleep(0.5)"
+    interrupted = program.replace(statement, 2 * f"os.kill(os.getpid(), signal.SIGTERM); {pause}; " + statement)
     return "import os, signal, time\n" + interrupted
 
 
