@@ -75,26 +75,42 @@ func Removals(work []Change) map[string][]string {
 	return removals
 }
 
-// EditedMoves returns the ignored namesakes of removed files that count as those files, moved and edited. New work has
-// the first claim: if cart.ts replaces cart.js, an ignored cart.js was probably compiled.
-func (b Baseline) EditedMoves(work, namesakes []Change) []string {
-	stemOf := func(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }
-	surplus := map[string]int{} // of new files over removed ones
-	for _, change := range slices.Concat(work, namesakes) {
+func stemOf(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }
+
+// surplusOf counts the new files minus the removed ones, by their stems.
+func surplusOf(changes []Change) map[string]int {
+	surplus := map[string]int{}
+	for _, change := range changes {
 		if change.IsDeleted {
 			surplus[stemOf(change.Path)]--
 		} else if change.IsNew() {
 			surplus[stemOf(change.Path)]++
 		}
 	}
+	return surplus
+}
 
+func isInstalled(name string) bool {
+	return slices.ContainsFunc(foldersOf(name), func(folder string) bool { return folder == "node_modules" || folder == "site-packages" })
+}
+
+// RewrittenMoves returns the ignored namesakes of removed files that may be those files, written anew in another place.
+// A package is not, and neither is the output of a new file that replaces the removed one.
+func RewrittenMoves(work, namesakes []Change) []string {
+	surplus := surplusOf(work)
+	return pathsOf(namesakes, func(change Change) bool { return surplus[stemOf(change.Path)] < 0 && !isInstalled(change.Path) })
+}
+
+// EditedMoves returns the ignored namesakes of removed files that stay in git if a move has brought them there. New work
+// has the first claim: if cart.ts replaces cart.js, an ignored cart.js was probably compiled.
+func (b Baseline) EditedMoves(work, namesakes []Change) []string {
+	surplus := surplusOf(slices.Concat(work, namesakes))
 	removals := Removals(work)
 	return pathsOf(namesakes, func(change Change) bool {
 		base := path.Base(change.Path)
 		isOrigin := func(from string) bool { return !entersSecretFolder(from, change.Path) }
 		hasOrigin := slices.ContainsFunc(removals[base], isOrigin) && surplus[stemOf(base)] <= 0
-		isInstalled := slices.Contains(foldersOf(change.Path), "node_modules")
-		return hasOrigin && !isInstalled && !suggestsSecret(base) && !b.isSpared(change)
+		return hasOrigin && !isInstalled(change.Path) && !suggestsSecret(base) && !b.isSpared(change)
 	})
 }
 

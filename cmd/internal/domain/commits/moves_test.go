@@ -101,3 +101,17 @@ func TestAnIgnoredNamesakeOfARemovedFileWasMoved(t *testing.T) {
 	check("its folder was ignored", false, func(f *facts) { f.ignored = "build/" })
 	check("it may be a moved ignored file", false, func(f *facts) { f.to.WasIgnored = true })
 }
+
+// Rules: WORK-8.19
+func TestOutputAndPackagesAreNoRewrittenMoves(t *testing.T) {
+	type facts struct{ namesake, newWork string }
+	check := table.Of(t, facts{namesake: "build/a.js", newWork: "src/b.js"}, func(f facts) bool {
+		work := []Change{{Path: "src/a.js", Old: Entry{Object: "old"}, IsDeleted: true}, {Path: f.newWork}}
+		return len(RewrittenMoves(work, []Change{{Path: f.namesake}})) > 0
+	})
+
+	check("nothing replaces the removed file", true, nil)
+	check("new work replaces it", false, func(f *facts) { f.newWork = "lib/a.ts" })
+	check("npm has installed it", false, func(f *facts) { f.namesake = "node_modules/p/a.js" })
+	check("pip has installed it", false, func(f *facts) { f.namesake = ".venv/lib/site-packages/p/a.js" })
+}

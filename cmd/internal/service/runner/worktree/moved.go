@@ -6,9 +6,11 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
+	"github.com/tundish-go/tundish/cmd/internal/lib/birth"
 )
 
 // This file follows the tracked files that a move could otherwise take out of git (WORK-8.18).
@@ -16,8 +18,7 @@ import (
 // unstagedMoves returns the tracked files that were moved without git, and that its status lists only as ignored. A job
 // that edits the ignore rules may mean to stop tracking it.
 func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
-	isOld := func(name string) bool { return w.originOf(name, w.ignored) == name }
-	newlyIgnored := slices.DeleteFunc(slices.Clone(status.Ignored), isOld)
+	newlyIgnored := w.newlyIgnored(status)
 	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 || w.hasEditedIgnoreRules(status) {
 		return nil
 	}
@@ -27,8 +28,13 @@ func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
 	})
 }
 
-// followNamesakes returns the ignored files that the job has moved or written, and that have the name of a file that
-// its work removes. hasNewMoves says that the next status will list some of them as work.
+func (w *Worktree) newlyIgnored(status commits.Status) []string {
+	isOld := func(name string) bool { return w.originOf(name, w.ignored) == name }
+	return slices.DeleteFunc(slices.Clone(status.Ignored), isOld)
+}
+
+// followNamesakes returns the ignored files that may be ones that the job's work removes: those that it has renamed, and
+// namesakes that it has moved or written. hasNewMoves says that the next status will list some of them as work.
 func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change) (names []string, hasNewMoves bool) {
 	removals := commits.Removals(work)
 	if len(removals) == 0 {
@@ -43,8 +49,13 @@ func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change)
 		isNamesake := len(removals[path.Base(name)]) > 0 && !staged[name]
 		return isNamesake && (w.originOf(name, w.tracked) != "" || w.wasWrittenByJob(name))
 	})
-	for _, namesake := range namesakes {
-		names = append(names, namesake.Path)
+	renamed := w.untrackedIn(w.newlyIgnored(status), func(name string) bool { return !staged[name] && w.movedFrom(name) != "" })
+
+	mayBeRewritten := commits.SetOf(commits.RewrittenMoves(work, namesakes))
+	for _, file := range slices.Concat(namesakes, renamed) {
+		if mayBeRewritten[file.Path] || w.movedFrom(file.Path) != "" || w.hasArrivedByMove(file.Path) {
+			names = append(names, file.Path)
+		}
 	}
 	if w.hasEditedIgnoreRules(status) {
 		return names, false
@@ -53,9 +64,33 @@ func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change)
 	w.markMoved(namesakes)
 	known := len(w.wasTracked)
 	for _, name := range w.baseline.EditedMoves(work, namesakes) {
-		w.wasTracked[name] = true
+		if w.hasArrivedByMove(name) {
+			w.wasTracked[name] = true
+		}
 	}
 	return names, len(w.wasTracked) > known
+}
+
+// hasArrivedByMove reports whether a file or its folder is older than the job, but new in its place. That tells an edited
+// file from output or a package with its name. Its identity does not, because a new file can get that of a deleted one.
+func (w *Worktree) hasArrivedByMove(name string) bool {
+	if w.predatesJob(name) && w.originOf(name, w.tracked) != "" {
+		return true
+	}
+
+	folder := path.Dir(name)
+	if folder == "." || !w.predatesJob(folder) || w.wasIgnored(folder, map[string]bool{".": false}) {
+		return false
+	}
+	wasInFolder := func(file knownFile) bool { return strings.HasPrefix(file.name, folder+"/") }
+	return !slices.ContainsFunc(w.tracked.all, wasInFolder) && !slices.ContainsFunc(w.ignored.all, wasInFolder)
+}
+
+// clockTick is how far the times of a file can lag.
+const clockTick = 10 * time.Millisecond
+
+func (w *Worktree) predatesJob(name string) bool {
+	return birth.IsBefore(w.pathOf(name), w.beganAt.Add(-clockTick))
 }
 
 func (w *Worktree) wasWrittenByJob(name string) bool {
@@ -63,8 +98,6 @@ func (w *Worktree) wasWrittenByJob(name string) bool {
 	if err != nil {
 		return false
 	}
-
-	const clockTick = 10 * time.Millisecond // by which the time of a file can lag
 	return info.ModTime().After(w.beganAt.Add(-clockTick))
 }
 
