@@ -23,8 +23,7 @@ type monthRoute struct{ isIdempotent, hasVerifier, hasLedger bool }
 
 // monthCost counts the calls for the prompts that always fail.
 type monthCost struct {
-	sends                  int
-	verifications, queries []monthCall
+	sends, verifications, queries []monthCall
 }
 
 // monthCall is a call about the only prompt of a session.
@@ -52,7 +51,7 @@ func (c monthCost) skippedQueries(other monthCost) (count int) {
 }
 
 func (c monthCost) String() string {
-	return fmt.Sprintf("%d sends, %d verifications, %d queries", c.sends, len(c.verifications), len(c.queries))
+	return fmt.Sprintf("%d sends, %d verifications, %d queries", len(c.sends), len(c.verifications), len(c.queries))
 }
 
 // monthReceiver is a receiver with outages. A prompt's text says how the receiver treats it:
@@ -83,7 +82,7 @@ func (m *monthReceiver) deliver(_ context.Context, _, session string, e Entry) e
 	defer m.mu.Unlock()
 	m.sends[e.ID]++
 	if strings.HasPrefix(session, "fails") {
-		m.cost.sends++
+		m.cost.sends = append(m.cost.sends, monthCall{session, time.Now()})
 	}
 
 	isFirst := m.sends[e.ID] == 1
@@ -137,7 +136,35 @@ func (m *monthReceiver) query(_ context.Context, _, session, id string, _ uint32
 	return "", nil
 }
 
-// fateOf returns how often a prompt must have arrived at the end of the month, and whether it is still in the outbox.
+// monthPrompt is an accepted prompt.
+type monthPrompt struct {
+	id, session, text string
+	acceptedAt        time.Time
+}
+
+// countCalls counts the calls about the prompt while its age was between from and to.
+func (p monthPrompt) countCalls(calls []monthCall, from, to time.Duration) (count int) {
+	for _, call := range calls {
+		if age := call.at.Sub(p.acceptedAt); call.session == p.session && from < age && age < to {
+			count++
+		}
+	}
+	return count
+}
+
+// maxSendsOf returns how often a prompt that always fails may be sent. Only a repeat to an idempotent receiver is safe
+// after an outage, so only there may each of the two workers grant a round for the outage, and a second chance.
+func (route monthRoute) maxSendsOf(text string) int {
+	switch {
+	case text == "fails: refusal":
+		return 5
+	case route.isIdempotent:
+		return 1 + 40 + 2*(40+3)
+	}
+	return 1
+}
+
+// fateOf returns how often a prompt must have arrived after an outage, and whether it is still in the outbox.
 // Release 0.11.0 has the same results.
 func (route monthRoute) fateOf(text string) (arrivals int, isLeft bool) {
 	canResolve := route.isIdempotent || route.hasVerifier
@@ -182,15 +209,17 @@ func (r *rig) startMonthWorkers(route monthRoute, receiver *monthReceiver) (stop
 func (r *rig) playMonth(seed uint64, route monthRoute, healthyPerDay int) monthCost {
 	receiver := &monthReceiver{sends: map[string]int{}, arrivals: map[string]int{}}
 	stop := r.startMonthWorkers(route, receiver)
+	defer stop()
 
-	client, texts := r.service(Options{}), map[string]string{}
+	client := r.service(Options{})
+	var prompts []monthPrompt
 	counts := map[string]int{} // by kind, so that a failing session has the same name with any traffic
 	accept := func(batch ...string) {
 		for _, text := range batch {
 			kind, _, _ := strings.Cut(text, ":")
 			counts[kind]++
 			session := fmt.Sprintf("%s-%d", kind, counts[kind])
-			texts[r.accept(client, session, text)] = text
+			prompts = append(prompts, monthPrompt{id: r.accept(client, session, text), session: session, text: text, acceptedAt: time.Now()})
 		}
 	}
 	serve := func(days int) {
@@ -216,22 +245,43 @@ func (r *rig) playMonth(seed uint64, route monthRoute, healthyPerDay int) monthC
 		wait(time.Duration(outageDays) * day)
 		receiver.setDown(false)
 		serve(8 - outageDays)
-	}
-	wait(time.Hour)
-	stop()
 
+		wait(time.Hour)
+		r.checkFates(client, route, receiver, prompts)
+	}
+	return receiver.cost
+}
+
+// checkFates demands that the prompts which can be recovered have arrived, and that the others were left alone.
+func (r *rig) checkFates(client *Service, route monthRoute, receiver *monthReceiver, prompts []monthPrompt) {
 	entries, err := client.List(r.Context(), "", "")
 	r.must(err)
 	left := map[string]bool{}
 	for _, e := range entries {
 		left[e.ID] = true
 	}
-	for id, text := range texts {
-		if arrivals, isLeft := route.fateOf(text); receiver.arrivals[id] != arrivals || left[id] != isLeft {
-			r.Errorf("the prompt %q has %d arrivals, want %d; left in the outbox: %t", text, receiver.arrivals[id], arrivals, left[id])
+
+	receiver.mu.Lock()
+	defer receiver.mu.Unlock()
+	for _, p := range prompts {
+		if arrivals, isLeft := route.fateOf(p.text); receiver.arrivals[p.id] != arrivals || left[p.id] != isLeft {
+			r.Errorf("the prompt %q has %d arrivals, want %d; left in the outbox: %t", p.text, receiver.arrivals[p.id], arrivals, left[p.id])
+		}
+		if !strings.HasPrefix(p.text, "fails") {
+			continue
+		}
+
+		const staleAge, nextOutageAge = 8 * day, 11 * day
+		cost := receiver.cost
+		lateSends := p.countCalls(cost.sends, staleAge, 31*day)
+		lateChecks := p.countCalls(slices.Concat(cost.verifications, cost.queries), staleAge, nextOutageAge)
+		if sends, limit := receiver.sends[p.id], route.maxSendsOf(p.text); sends > limit {
+			r.Errorf("the prompt %q was sent %d times, want at most %d", p.text, sends, limit)
+		}
+		if lateSends > 0 || lateChecks > 0 {
+			r.Errorf("when the prompt %q was stale, it had %d sends, and %d checks without an outage", p.text, lateSends, lateChecks)
 		}
 	}
-	return receiver.cost
 }
 
 // Rules: OUT-14.8, OUT-14.9, OUT-14.10
@@ -252,7 +302,7 @@ func TestAMonthOfTrafficGivesFailingPromptsNoMoreAttempts(t *testing.T) {
 
 				skipped := quiet.skippedQueries(busy)
 				t.Logf("quiet: %v, and %d skipped; busy: %v", quiet, skipped, busy)
-				if busy.sends > quiet.sends || len(busy.verifications) > len(quiet.verifications) || len(busy.queries) > len(quiet.queries)+skipped {
+				if len(busy.sends) > len(quiet.sends) || len(busy.verifications) > len(quiet.verifications) || len(busy.queries) > len(quiet.queries)+skipped {
 					t.Error("ten times the traffic causes more calls for the failing prompts")
 				}
 			})
