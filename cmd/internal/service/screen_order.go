@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/private"
 )
 
-// ForScreen returns a context with which an overview lists the last dead letters of each subscription (SEE-1.16).
+// ForScreen returns a context with which an overview lists the last dead letters of each subscription (SEE-1.16), and
+// open messages have the order for a screen (WEB-2.2).
 func ForScreen(ctx context.Context) context.Context { return private.WithScreenOrder(ctx) }
 
 // ScreenStatus is Status in the order for a screen, which may have to leave out the last entries (SEE-1.16).
