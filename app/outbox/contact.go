@@ -17,6 +17,13 @@ func (s *Service) recordContact(workspace string, record func(*outage.Receiver) 
 	}
 }
 
+// causeFor returns what a recovery means for one entry (OUT-14.11).
+func (s *Service) causeFor(e Entry, recovery outage.Recovery) outage.Recovery {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.receivers[e.WorkspaceID].CauseFor(e.ID, recovery)
+}
+
 // skippedRepeats returns by how many tries a recovery shortens an entry's new round (OUT-14.9). A verifier gets all of
 // them, because it sends nothing.
 func (s *Service) skippedRepeats(route Route, e Entry, cause outage.Recovery) int {

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -96,6 +97,37 @@ func TestAnUnansweredPromptGetsThreeMoreSendsAndArrivesOnceItsSessionAnswers(t *
 		wait(time.Hour)
 		if left := r.left(s); left != 0 {
 			r.Errorf("%d prompts are left after the session's return", left)
+		}
+	})
+}
+
+// Rules: OUT-14.11
+func TestTheOutagesThatAPromptCausesGiveItNoMoreSends(t *testing.T) {
+	bubble(t, func(r *rig) {
+		const repeats = 8
+		var crashes, upAt atomic.Int64
+		deliver := func(_ ctx, _, session string, _ Entry) error {
+			switch {
+			case time.Now().Unix() < upAt.Load():
+				return Transient(errCut)
+			case session == "crashes":
+				crashes.Add(1)
+				upAt.Store(time.Now().Unix() + 30)
+				return Ambiguous(errCut)
+			}
+			return nil
+		}
+		config := Config{Tick: 5 * time.Second, VerifyDelay: time.Minute, VerifyBackoff: 2 * time.Minute, MaxVerifyAttempts: repeats}
+		s := r.service(Options{Routes: []Route{{Idempotent: true}}, Config: config})
+		defer r.runBy(s, deliver)()
+
+		id := r.accept(s, "crashes", "text")
+		for n := range 250 {
+			r.accept(s, fmt.Sprint("healthy-", n), "text")
+			wait(7 * time.Second)
+		}
+		if e := r.entry(s, id); e.Status != StatusError || crashes.Load() > 1+repeats+3 {
+			r.Errorf("the prompt is %s after %d crashes", e.Status, crashes.Load())
 		}
 	})
 }

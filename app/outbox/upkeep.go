@@ -83,7 +83,8 @@ func (w *worker) restartVerifications(ctx context.Context, workspace string, rec
 	route := w.s.routeOrDefault(workspace)
 	var hasStale bool
 	_, err := w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
-		if !recovery.Covers(e.ID) {
+		cause := w.s.causeFor(e, recovery)
+		if !cause.Covers(e.ID) {
 			return Sweep{}, nil
 		}
 		if outage.IsStale(e, w.s.now()) {
@@ -91,12 +92,12 @@ func (w *worker) restartVerifications(ctx context.Context, workspace string, rec
 			return Sweep{}, nil
 		}
 
-		done, err := w.s.restartVerification(ctx, route, e, w.s.skippedRepeats(route, e, recovery))
+		done, err := w.s.restartVerification(ctx, route, e, w.s.skippedRepeats(route, e, cause))
 		if err != nil {
 			return Sweep{}, err
 		}
 		if done.Rearmed > 0 {
-			w.s.recordRestart(e, recovery)
+			w.s.recordRestart(e, cause)
 		}
 		return done, nil
 	})

@@ -3,7 +3,8 @@
 //
 // A silence is the time between two answers of a receiver. A prompt that fails all alone during one may have met an
 // outage, or may crash the receiver. Nothing tells those apart, so the prompt gets a second chance. It gets a last one
-// when its own session answers, because that session alone may have been down.
+// when its own session answers, because that session alone may have been down. A prompt whose sends keep
+// taking the receiver down gains nothing from outages.
 package outage
 
 import (
@@ -21,6 +22,10 @@ const (
 	ownFaultFailures = 2
 	// crashRepeats is how often a prompt that may crash its receiver is sent again if no outage was seen.
 	crashRepeats = 3
+	// provenCrashes is how many outages must begin with a prompt's unanswered send before it counts as their cause.
+	provenCrashes = 3
+	// crashWindow is how long after the first failure of a silence a send may have been cut by the same crash.
+	crashWindow = time.Second
 	// forgetInterval is how often a Receiver looks for records that are older than MaxAge.
 	forgetInterval = time.Hour
 )
@@ -66,6 +71,8 @@ func addAll(ids, more map[string]bool) map[string]bool {
 type Receiver struct {
 	silence     int64                      // the number of the present silence, which is that of the answers so far
 	failedSends int                        // those of this silence that point to an outage
+	failedSince time.Time                  // when the first send of this silence failed; zero if none has
+	firstCut    map[string]bool            // the prompts whose unanswered sends began this silence
 	suspects    map[string]bool            // the prompts that get their second chance when this silence ends
 	prompts     map[string]failingPrompt   // by id
 	sessions    map[string]failingSession  // by id
@@ -79,6 +86,7 @@ type failingPrompt struct {
 	lastSilence     int64 // in which it last failed
 	loneFailures    int   // the failures in a row that each followed an answer about another prompt
 	failedQueries   int   // to the ledger, in a row
+	crashes         int   // the outages in a row that began with its unanswered send
 	hadSecondChance bool
 	hadLastChance   bool
 	isUnanswered    bool // its last send had an unknown outcome
@@ -94,6 +102,7 @@ type failingSession struct {
 // NewReceiver returns a receiver with which the worker has had no contact.
 func NewReceiver() *Receiver {
 	return &Receiver{
+		firstCut:  map[string]bool{},
 		suspects:  map[string]bool{},
 		prompts:   map[string]failingPrompt{},
 		sessions:  map[string]failingSession{},
@@ -111,6 +120,7 @@ func (r *Receiver) Sent(e outbox.Entry, outcome outbox.Outcome, now time.Time) R
 		prompt := r.prompts[e.ID]
 		prompt.isUnanswered = outcome == outbox.UnknownOutcome
 		r.prompts[e.ID] = prompt
+		r.sendFailed(e.ID, now)
 
 		if isRepeatedCrash := e.Unknown && outcome == outbox.UnknownOutcome; !isRepeatedCrash {
 			r.sessionFailed(e.SessionID, now)
@@ -150,6 +160,12 @@ func (r *Receiver) Queried(e outbox.Entry, isAnswered bool, now time.Time) Recov
 
 	recovery := r.endSilence()
 	recovery.EndsOutage = recovery.EndsOutage || failedQueries >= outageFailures
+	return recovery
+}
+
+// CauseFor returns what a recovery means for one prompt. An outage is no reason to resend a prompt that causes outages.
+func (r *Receiver) CauseFor(id string, recovery Recovery) Recovery {
+	recovery.EndsOutage = recovery.EndsOutage && r.prompts[id].crashes < provenCrashes
 	return recovery
 }
 
@@ -201,8 +217,17 @@ func (r *Receiver) endSilence() Recovery {
 		r.suspects = map[string]bool{}
 	}
 
+	for id := range r.firstCut {
+		if prompt, isFailing := r.prompts[id]; isFailing && recovery.EndsOutage {
+			prompt.crashes++
+			r.prompts[id] = prompt
+		}
+	}
+	clear(r.firstCut)
+
 	r.silence++
 	r.failedSends = 0
+	r.failedSince = time.Time{}
 	return recovery
 }
 
@@ -228,6 +253,25 @@ func (r *Receiver) promptFailed(e outbox.Entry, now time.Time) {
 			r.bySession[e.SessionID] = map[string]bool{}
 		}
 		r.bySession[e.SessionID][e.ID] = true
+	}
+}
+
+// sendFailed notes whether a failed send may have crashed the receiver, or has met one that was already down.
+func (r *Receiver) sendFailed(id string, now time.Time) {
+	if r.failedSince.IsZero() {
+		r.failedSince = now
+	}
+
+	prompt := r.prompts[id]
+	if prompt.isUnanswered && now.Sub(r.failedSince) <= crashWindow {
+		r.firstCut[id] = true
+		return
+	}
+
+	delete(r.firstCut, id)
+	if prompt.crashes < provenCrashes { // afterward, it may meet an outage that it or another such prompt has caused
+		prompt.crashes = 0
+		r.prompts[id] = prompt
 	}
 }
 

@@ -16,8 +16,10 @@ var start = time.Unix(1_000_000_000, 0)
 
 // play applies events such as "lost:a1" to a new receiver. The letter after the colon is a prompt's session. It carries
 // out each recovery, and returns a word for each.
-func play(events string) string {
-	r, now := NewReceiver(), start
+func play(events string) string { return playOn(NewReceiver(), events) }
+
+func playOn(r *Receiver, events string) string {
+	now := start
 	var words []string
 	for event := range strings.FieldsSeq(events) {
 		kind, id, _ := strings.Cut(event, ":")
@@ -37,6 +39,8 @@ func play(events string) string {
 			recovery = r.Verified(e, kind == "found", now)
 		case "ledger", "no-ledger":
 			recovery = r.Queried(e, kind == "ledger", now)
+		case "later":
+			now = now.Add(crashWindow + 1)
 		case "week":
 			now = now.Add(MaxAge + time.Second)
 		}
@@ -117,6 +121,31 @@ func TestNoMixOfTrafficRestartsAFailingPromptTwice(t *testing.T) {
 		slices.Sort(got)
 		if !slices.Equal(got, []string{"a", "b", "c", "d", "first"}) {
 			t.Errorf("seed %d: the recoveries are %v", seed, got)
+		}
+	}
+}
+
+// Rules: OUT-14.11
+func TestAnOutageDoesNotRestartAPromptThatKeepsCausingThem(t *testing.T) {
+	const outage = " later down:b down:c down:d ok:b ok:c ok:d "
+	const crash = "lost-again:a" + outage
+	for _, row := range []struct {
+		name, events string
+		isRestarted  bool
+	}{
+		{"three crashes", crash + crash + crash, false},
+		{"two crashes", crash + crash, true},
+		{"a crash cuts another send too", crash + crash + "lost:e " + crash, false},
+		{"it does not reach the receiver once", crash + crash + "down-again:a" + outage + crash, true},
+		{"no outage follows", crash + crash + "lost-again:a ok" + outage, true},
+		{"it meets an outage that began earlier", crash + crash + "down:e later " + crash + crash, true},
+		{"it meets one after three crashes", crash + crash + crash + "down:e later " + crash, false},
+		{"it fails again in the same outage", crash + crash + "lost-again:a later " + crash + crash + crash, true},
+	} {
+		r := NewReceiver()
+		playOn(r, "ok "+row.events)
+		if got := r.CauseFor("a", Recovery{EndsOutage: true}).Covers("a"); got != row.isRestarted {
+			t.Errorf("%s: restarted is %t", row.name, got)
 		}
 	}
 }
