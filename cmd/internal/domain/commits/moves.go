@@ -47,6 +47,12 @@ func StaysTracked(from, to string) bool {
 	return path.Base(from) == path.Base(to) && !hidesSecret
 }
 
+// StaysTrackedIfEdited is StaysTracked for a file that the job has edited too, and may have filled with a secret.
+func StaysTrackedIfEdited(from, to string) bool {
+	mayBeSecret := suggestsSecret(path.Base(to)) || entersSecretFolder(from, to)
+	return path.Base(from) == path.Base(to) && !mayBeSecret
+}
+
 func entersSecretFolder(from, to string) bool {
 	isNewAndSecret := func(folder string) bool { return suggestsSecret(folder) && !slices.Contains(foldersOf(from), folder) }
 	return slices.ContainsFunc(foldersOf(to), isNewAndSecret)
@@ -99,19 +105,6 @@ func isInstalled(name string) bool {
 func RewrittenMoves(work, namesakes []Change) []string {
 	surplus := surplusOf(work)
 	return pathsOf(namesakes, func(change Change) bool { return surplus[stemOf(change.Path)] < 0 && !isInstalled(change.Path) })
-}
-
-// EditedMoves returns the ignored namesakes of removed files that stay in git if a move has brought them there. New work
-// has the first claim: if cart.ts replaces cart.js, an ignored cart.js was probably compiled.
-func (b Baseline) EditedMoves(work, namesakes []Change) []string {
-	surplus := surplusOf(slices.Concat(work, namesakes))
-	removals := Removals(work)
-	return pathsOf(namesakes, func(change Change) bool {
-		base := path.Base(change.Path)
-		isOrigin := func(from string) bool { return !entersSecretFolder(from, change.Path) }
-		hasOrigin := slices.ContainsFunc(removals[base], isOrigin) && surplus[stemOf(base)] <= 0
-		return hasOrigin && !isInstalled(change.Path) && !suggestsSecret(base) && !b.isSpared(change)
-	})
 }
 
 // templateMark matches what sets the name of a template apart from that of the filled-in file, as in db.sample.php.

@@ -81,25 +81,14 @@ func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
 }
 
 // Rules: WORK-8.18
-func TestAnIgnoredNamesakeOfARemovedFileWasMoved(t *testing.T) {
-	type facts struct {
-		from, to, other Change
-		ignored         string // when the job began
-	}
-	move := facts{from: Change{Path: "maker/a.js", Old: Entry{Object: "old"}, IsDeleted: true}, to: Change{Path: "build/a.js"}}
-	check := table.Of(t, move, func(f facts) bool {
-		baseline := Baseline{}.Next(Status{Ignored: []string{f.ignored}})
-		return len(baseline.EditedMoves([]Change{f.from, f.other}, []Change{f.to})) > 0
-	})
+func TestAnEditedFileStaysTrackedUnlessItMayBeASecret(t *testing.T) {
+	type move struct{ from, to string }
+	check := table.Of(t, move{from: "maker/a.js", to: "build/a.js"}, func(m move) bool { return StaysTrackedIfEdited(m.from, m.to) })
 
-	check("it has kept its name", true, nil)
-	check("it is a copy", false, func(f *facts) { f.from.IsDeleted = false })
-	check("it may be compiled", false, func(f *facts) { f.other.Path = "maker/a.ts" })
-	check("it was installed", false, func(f *facts) { f.to.Path = "node_modules/p/a.js" })
-	check("its name suggests a secret", false, func(f *facts) { f.from.Path, f.to.Path = "key.js", "build/key.js" })
-	check("its folder suggests one", false, func(f *facts) { f.to.Path = "private/a.js" })
-	check("its folder was ignored", false, func(f *facts) { f.ignored = "build/" })
-	check("it may be a moved ignored file", false, func(f *facts) { f.to.WasIgnored = true })
+	check("it keeps its name", true, nil)
+	check("it is renamed", false, func(m *move) { m.to = "build/b.js" })
+	check("its name suggests a secret", false, func(m *move) { m.from, m.to = "key.js", "build/key.js" })
+	check("its new folder suggests one", false, func(m *move) { m.to = "private/a.js" })
 }
 
 // Rules: WORK-8.19

@@ -6,7 +6,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
@@ -33,12 +32,12 @@ func (w *Worktree) newlyIgnored(status commits.Status) []string {
 	return slices.DeleteFunc(slices.Clone(status.Ignored), isOld)
 }
 
-// followNamesakes returns the ignored files that may be ones that the job's work removes: those that it has renamed, and
-// namesakes that it has moved or written. hasNewMoves says that the next status will list some of them as work.
-func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change) (names []string, hasNewMoves bool) {
+// possibleMoves returns the ignored files that may be ones that the job's work removes: those that it has renamed, and
+// namesakes that it has moved or written. They stay out of git, so the runner names them (WORK-8.19).
+func (w *Worktree) possibleMoves(status commits.Status, work []commits.Change) (names []string) {
 	removals := commits.Removals(work)
 	if len(removals) == 0 {
-		return nil, false
+		return nil
 	}
 
 	staged := map[string]bool{}
@@ -53,45 +52,15 @@ func (w *Worktree) followNamesakes(status commits.Status, work []commits.Change)
 
 	mayBeRewritten := commits.SetOf(commits.RewrittenMoves(work, namesakes))
 	for _, file := range slices.Concat(namesakes, renamed) {
-		if mayBeRewritten[file.Path] || w.movedFrom(file.Path) != "" || w.hasArrivedByMove(file.Path) {
+		if mayBeRewritten[file.Path] || w.movedFrom(file.Path) != "" {
 			names = append(names, file.Path)
 		}
 	}
-	if w.hasEditedIgnoreRules(status) {
-		return names, false
-	}
-
-	w.markMoved(namesakes)
-	known := len(w.wasTracked)
-	for _, name := range w.baseline.EditedMoves(work, namesakes) {
-		if w.hasArrivedByMove(name) {
-			w.wasTracked[name] = true
-		}
-	}
-	return names, len(w.wasTracked) > known
-}
-
-// hasArrivedByMove reports whether a file or its folder is older than the job, but new in its place. That tells an edited
-// file from output or a package with its name. Its identity does not, because a new file can get that of a deleted one.
-func (w *Worktree) hasArrivedByMove(name string) bool {
-	if w.predatesJob(name) && w.originOf(name, w.tracked) != "" {
-		return true
-	}
-
-	folder := path.Dir(name)
-	if folder == "." || !w.predatesJob(folder) || w.wasIgnored(folder, map[string]bool{".": false}) {
-		return false
-	}
-	wasInFolder := func(file knownFile) bool { return strings.HasPrefix(file.name, folder+"/") }
-	return !slices.ContainsFunc(w.tracked.all, wasInFolder) && !slices.ContainsFunc(w.ignored.all, wasInFolder)
+	return names
 }
 
 // clockTick is how far the times of a file can lag.
 const clockTick = 10 * time.Millisecond
-
-func (w *Worktree) predatesJob(name string) bool {
-	return birth.IsBefore(w.pathOf(name), w.beganAt.Add(-clockTick))
-}
 
 func (w *Worktree) wasWrittenByJob(name string) bool {
 	info, err := os.Lstat(w.pathOf(name))
@@ -141,9 +110,19 @@ func (w *Worktree) markTracked(changes []commits.Change) {
 	}
 }
 
-// movedFrom returns the tracked path that an unedited file has left, or "".
+// movedFrom returns the tracked path that a file has left, or "". A file that was replaced since then has none.
 func (w *Worktree) movedFrom(name string) string {
-	if origin := w.uneditedOriginOf(name, w.tracked); origin != "" && isMissing(w.pathOf(origin)) {
+	origin := w.originOf(name, w.tracked)
+	if origin == "" || !isMissing(w.pathOf(origin)) {
+		return ""
+	}
+	if w.uneditedOriginOf(name, w.tracked) != "" {
+		return origin
+	}
+
+	// A new file can inherit the identity of a deleted one, so an edited file must also be older than the job.
+	predatesJob := birth.IsBefore(w.pathOf(name), w.beganAt.Add(-clockTick))
+	if predatesJob && commits.StaysTrackedIfEdited(origin, name) {
 		return origin
 	}
 	return ""

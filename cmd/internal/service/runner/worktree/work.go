@@ -1,7 +1,6 @@
 package worktree
 
 import (
-	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -49,17 +48,8 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 	}
 	uncommitted, _ := w.baseline.Split(status.Changes)
 	work.Changes, work.spared = w.baseline.Split(changes)
-
-	namesakes, hasNewMoves := w.followNamesakes(status, work.Changes)
-	if hasNewMoves {
-		// A commit that was dropped must be reported, even after an error.
-		whole, err := w.Stage(ctx) // they must pass the same checks as other work
-		whole.DroppedCommit = cmp.Or(work.DroppedCommit, whole.DroppedCommit)
-		return whole, err
-	}
-
 	work.IsCommitted = len(uncommitted) == 0
-	work.Exposed = w.withIgnored(append(w.baseline.Exposed(status), namesakes...))
+	work.Exposed = w.withIgnored(append(w.baseline.Exposed(status), w.possibleMoves(status, work.Changes)...))
 	work.ignored = append(status.Ignored, work.Exposed...)
 	return work, w.checkNames(ctx, w.baseline.Unconfirmed(status, changes))
 }
