@@ -29,7 +29,8 @@ func (p *pullRun) newSearch(ctx context.Context) *search {
 	return &search{run: p, options: private.ScanOptionsOf(ctx), queueEnds: map[string]int64{}}
 }
 
-// findPlan returns the first plan that has output, or else that of the last round. It stores the plans before that.
+// findPlan returns the first plan that has output, or else that of the last round. It stores the plans before that. The
+// plan is empty if it has stored the last one too.
 func (s *search) findPlan(ctx context.Context) (inbox.Plan, error) {
 	run := s.run
 	for {
@@ -46,6 +47,10 @@ func (s *search) findPlan(ctx context.Context) (inbox.Plan, error) {
 		if err := run.storeIfSilent(ctx, plan); err != nil {
 			return inbox.Plan{}, deadlineOr(ctx, err)
 		}
+		if run.timer.IsNearDeadline() { // the commit was slow
+			return inbox.Plan{}, nil
+		}
+
 		clear(run.evaluators) // their results would grow with the backlog
 		run.timer = run.timer.NextRound()
 	}

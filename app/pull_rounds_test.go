@@ -86,6 +86,17 @@ func TestPullThatRunsOutOfTimeSaysSoAndKeepsItsProgress(t *testing.T) {
 	h.wantEqual(len(unfinished), 0)
 }
 
+// Rules: PULL-14.10, PULL-14.11
+func TestNoRoundFollowsASlowCommitNearTheDeadline(t *testing.T) {
+	h := newBacklog(t, 5000, "filter=false")
+	h.store.between = func() { h.clock.elapsed.Add(int64(3 * time.Second)) }
+
+	_, unfinished := h.pullDue(pressed{t.Context(), 4 * time.Second}, nil)
+
+	h.wantEqual(unfinished, []string{"s"})
+	h.wantEqual(h.line("s", "w").Cursor, int64(1000))
+}
+
 // Rules: PULL-14.11
 func TestUnfinishedPullLogsAWarningUnlessItHasADeadline(t *testing.T) {
 	var logged strings.Builder
