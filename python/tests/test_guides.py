@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -66,6 +67,11 @@ def test_readme(home: pathlib.Path) -> None:
     assert run(sys.executable, checked(home, tasks)) == '[ci#3] {"repo":"web","ok":true}\n'
 
 
+def is_acked(item: str) -> bool:
+    acks = json.loads(run("tundish", "show", item.strip(), "--json")).get("acks", [])
+    return [ack["owner"] for ack in acks] == ["worker"]
+
+
 # Rules: PY-7.1, PY-7.2, PY-8.1
 def test_workers_of_the_guide(home: pathlib.Path) -> None:
     _, threads, tasks, *_, asker = blocks("docs/guides/python.md", "py")
@@ -76,9 +82,11 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
         with subprocess.Popen([sys.executable, "-c", interactive + program], stdout=subprocess.PIPE) as worker:
             assert worker.stdout
             line = worker.stdout.readline()
+            if stop == signal.SIGINT and sys.version_info < (3, 11):  # there, Ctrl-C interrupts a running task
+                wait_until(functools.partial(is_acked, item))
             worker.send_signal(stop)
             assert (line, worker.stdout.read(), worker.wait()) == (b"opened\n", b"", status)
-        assert '"owner":"worker"' in run("tundish", "show", item.strip(), "--json")
+        assert is_acked(item)
     with subprocess.Popen([sys.executable, "-c", asker], stdout=subprocess.PIPE) as asking:
         with tundish.open(name="fixer") as box:
             question = next(box.pull("mail:fixer", wait=60))
