@@ -93,18 +93,18 @@ func (r reader) Forgettable(before time.Time) (some bool, err error) {
 }
 
 // Forget implements [storage.OutboxUpkeep]. It skips rows that other transactions have locked, so
-// it never waits, and never deletes a record that has just been renewed.
+// it never waits, and never deletes a record that has just been renewed. It deletes rows by their
+// addresses, because the server may plan a join by their keys as a scan of the whole table.
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
 	err = s.update(ctx, skipWithoutSchema, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&forgotten}, `
 WITH old AS (
-  SELECT * FROM (SELECT delivered_ms AS at, '' AS workspace, '' AS session, id `+oldDelivered+` ORDER BY delivered_ms, id LIMIT $2 FOR UPDATE SKIP LOCKED) AS r
+  SELECT * FROM (SELECT delivered_ms AS at, '' AS workspace, '' AS session, id, ctid AS address `+oldDelivered+` ORDER BY delivered_ms, id LIMIT $2 FOR UPDATE SKIP LOCKED) AS r
   UNION ALL
-  SELECT * FROM (SELECT accepted_ms, workspace, session, client_message_id `+oldDedupe+` ORDER BY accepted_ms LIMIT $2 FOR UPDATE SKIP LOCKED) AS d
+  SELECT * FROM (SELECT accepted_ms, workspace, session, client_message_id, ctid `+oldDedupe+` ORDER BY accepted_ms LIMIT $2 FOR UPDATE SKIP LOCKED) AS d
   ORDER BY 1, 2, 3, 4 LIMIT $2),
-r AS (DELETE FROM outbox_delivered AS r USING old WHERE old.workspace = '' AND r.id = old.id RETURNING 1),
-d AS (DELETE FROM outbox_dedupe AS d USING old
-  WHERE d.workspace = old.workspace AND d.session = old.session AND d.client_message_id = old.id RETURNING 1)
+r AS (DELETE FROM outbox_delivered WHERE ctid = ANY(ARRAY(SELECT address FROM old WHERE workspace = '')) RETURNING 1),
+d AS (DELETE FROM outbox_dedupe WHERE ctid = ANY(ARRAY(SELECT address FROM old WHERE workspace <> '')) RETURNING 1)
 SELECT count(*) FROM (TABLE r UNION ALL TABLE d) AS gone`, ceilMS(before), max(limit, 0))
 		return err
 	})
