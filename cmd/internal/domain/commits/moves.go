@@ -113,7 +113,7 @@ var templateMark = regexp.MustCompile(`[._-](default|dist|example|sample|templat
 // StagedMoves returns the paths to which a job has moved tracked files, although git ignores those paths.
 //
 // Such a file has the content or the name of one that was removed. If several compete for one origin, none counts, since
-// the job may have staged a whole folder of packages.
+// the job may have staged a whole folder of packages. A new file that git does not ignore competes for its name too.
 func (b Baseline) StagedMoves(changes []Change) []string {
 	isCandidate := func(change Change) bool {
 		return change.IsNew() && change.IsStaged && !change.IsDeleted && b.isHidden(change)
@@ -123,13 +123,16 @@ func (b Baseline) StagedMoves(changes []Change) []string {
 	hadTemplate := map[string]bool{}
 	for _, change := range changes {
 		base := path.Base(change.Path)
-		if change.IsDeleted && !change.IsNew() {
+		switch {
+		case change.IsDeleted && !change.IsNew():
 			countLikenesses(removed, base, change.Old.Object)
 			if filledIn := templateMark.ReplaceAllString(base, ""); filledIn != base {
 				hadTemplate[filledIn] = true
 			}
-		} else if isCandidate(change) {
+		case isCandidate(change):
 			countLikenesses(added, base, change.New.Object)
+		case change.IsNew() && !change.IsDeleted && !b.isHidden(change):
+			added[likeness{base: base}]++
 		}
 	}
 	hasOrigin := func(like likeness) bool { return added[like] <= removed[like] }

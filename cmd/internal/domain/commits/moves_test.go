@@ -74,6 +74,9 @@ func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
 	move.to.New.Object = "edited"
 	check = table.Of(t, move, isMoved)
 	check("it was edited", true, nil)
+	check("new work has its name", false, func(f *facts) { f.other.Path = "src/a.log" })
+	check("that was deleted again", true, func(f *facts) { f.other = Change{Path: "src/a.log", IsDeleted: true} })
+	check("that is ignored", true, func(f *facts) { f.other = Change{Path: "src/a.log", IsIgnored: true} })
 	check("it was renamed too", false, func(f *facts) { f.to.Path = "b.log" })
 	check("it may be an older ignored file", false, func(f *facts) { f.ignored = "new/" })
 	check("it may be a moved ignored file", false, func(f *facts) { f.to.WasIgnored = true })
