@@ -100,7 +100,7 @@ func isInstalled(name string) bool {
 	return slices.ContainsFunc(foldersOf(name), func(folder string) bool { return folder == "node_modules" || folder == "site-packages" })
 }
 
-// RewrittenMoves returns the ignored namesakes of removed files that may be those files, written anew in another place.
+// RewrittenMoves returns the ignored namesakes of removed files that may be those files, recreated in another place.
 // A package is not, and neither is the output of a new file that replaces the removed one.
 func RewrittenMoves(work, namesakes []Change) []string {
 	surplus := surplusOf(work)
