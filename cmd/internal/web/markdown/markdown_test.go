@@ -45,8 +45,12 @@ func FuzzRender(f *testing.F) {
 	for text := range examples() {
 		f.Add(text)
 	}
-	allowed := regexp.MustCompile(`</?(p|i|strong|code|pre|ins|del|span|ul|ol|li|table|thead|tbody|tr|th|td|a)` +
-		`( (class|align|start|tabindex|target|rel)="\w+"| href="(?i:https?)://[^"<]+")*>`)
+	f.Add("`a\x01b\U000e0041 <mark>`")
+
+	const tag = `</?(p|i|strong|code|pre|ins|del|span|ul|ol|li|table|thead|tbody|tr|th|td|a)` +
+		`( (class|align|start|tabindex|target|rel)="\w+"| href="(?i:https?)://[^"<]+")*>`
+	const hiddenCharacter = `<mark>\\(u[0-9a-f]{4}|U[0-9a-f]{8})</mark>`
+	allowed := regexp.MustCompile(tag + "|" + hiddenCharacter)
 	f.Fuzz(func(t *testing.T, text string) {
 		if html := string(Render(text)); strings.Contains(allowed.ReplaceAllString(html, ""), "<") {
 			t.Error(html)
