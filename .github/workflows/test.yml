@@ -139,6 +139,8 @@ jobs:
       options: --init --privileged
     env:
       LANG: C.UTF-8
+      # Before Go 1.27, a fuzz target can fail without a finding when its time is up (go.dev/issue/75804).
+      NEWEST_GO: ${{ matrix.make == 'test-newest' || startsWith(matrix.make, 'fuzz') }}
     steps:
       - name: Install what the checks need
         run: |
@@ -152,11 +154,11 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-go@v6
-        if: matrix.make != 'test-newest'
+        if: env.NEWEST_GO != 'true'
         with:
           go-version-file: go.mod
       - uses: actions/setup-go@v6
-        if: matrix.make == 'test-newest'
+        if: env.NEWEST_GO == 'true'
         with:
           go-version: stable
           check-latest: true
