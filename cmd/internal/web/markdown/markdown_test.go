@@ -45,7 +45,7 @@ func FuzzRender(f *testing.F) {
 	for text := range examples() {
 		f.Add(text)
 	}
-	f.Add("`a\x01b\U000e0041 <mark>`")
+	f.Add("`<b>\x01b\U000e0041 <mark>`")
 
 	const tag = `</?(p|i|strong|code|pre|ins|del|span|ul|ol|li|table|thead|tbody|tr|th|td|a)` +
 		`( (class|align|start|tabindex|target|rel)="\w+"| href="(?i:https?)://[^"<]+")*>`
