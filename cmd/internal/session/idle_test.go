@@ -145,10 +145,12 @@ func TestAChangeOfGitsSettingsReconcilesOnlyIfTheBranchChanges(t *testing.T) {
 	d.has(w.woken(), "failed on pay")
 }
 
-// Rules: NOTIFY-3.2
+// Rules: NOTIFY-3.2, SEE-8.10
 func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	lastInput := time.Now()
+	d.LastInput = func(*Record) time.Time { return lastInput }
 	last := ""
 	for _, step := range []struct {
 		name    string
@@ -158,6 +160,7 @@ func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 		{"the start", func() {}, false},
 		{"a prompt", func() { w.fire("UserPromptSubmit"); w.status(`{"status":"busy"}`) }, true},
 		{"a dialog", func() { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) }, true},
+		{"a pause in typing", func() { lastInput = time.Now().Add(-time.Minute) }, true},
 		{"its answer", func() { w.status(`{"status":"busy"}`) }, true},
 		{"Esc", func() { w.status(`{"status":"idle"}`) }, false},
 		{"a whole turn", func() { w.fire("UserPromptSubmit"); w.fire("Stop") }, false},

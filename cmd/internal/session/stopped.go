@@ -5,6 +5,7 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
@@ -27,7 +28,8 @@ func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 }
 
 // TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
-// turn, or shows a dialog, and when that has stayed. working reports whether any session is at work, and so may stop at any
+// turn, or shows a dialog. During a dialog, it also changes when the dialog has stayed, and when the
+// user starts or stops typing. working reports whether any session is at work, and so may stop at any
 // moment. A turn that waits at a dialog also counts as working. The caller must keep checking it,
 // because two consecutive dialogs can be told apart only by seeing the gap between them.
 func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
@@ -36,7 +38,10 @@ func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 		activity := r.traces.Activity(s)
 		text = fmt.Appendln(text, s.Key, activity)
 		if activity.Dialog.Kind != "" {
-			text = fmt.Appendln(text, rules.DialogStays(r.traces.DialogSince(s, activity.Dialog), time.Now()))
+			now := time.Now()
+			hasStayed := rules.DialogStays(r.traces.DialogSince(s, activity.Dialog), now)
+			isTyping := stops.IsTyping(r.LastInput(s), now)
+			text = fmt.Appendln(text, hasStayed, isTyping)
 		}
 		if !activity.InTurn { // a whole turn may have passed since the last call
 			text = fmt.Appendln(text, s.WorkedAt)
