@@ -179,6 +179,7 @@ func TestItemWakesOneSessionOfASharedRole(t *testing.T) {
 	r.tundish("init", "codex", "--as", who, "--wake", "--yes")
 	r.repository("blog", branch)
 	desk := []*session{r.open(codex{}, "app", who), r.open(codex{}, "app", who), r.open(codex{}, "blog", who)}
+	rest() // the last session shows its answer before its turn has ended
 	for _, mail := range []string{"MAIL-first", "MAIL-second", "MAIL-third"} {
 		r.wakes(desk, func() string { r.tundish("send", who, mail); return mail })
 	}
