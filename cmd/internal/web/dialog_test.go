@@ -2,18 +2,22 @@ package web
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// Rules: SEE-3.6, WEB-12.1, WEB-12.2
-func TestTheBrowserCountsANewDialogButNotifiesOnlyOnceItStays(t *testing.T) {
-	r := newRig(t)
+// showDialog records a session that has just begun to wait at a permission prompt.
+func (r *rig) showDialog(t *testing.T) {
+	t.Helper()
 	record := &session.Record{
 		Key: "key", Name: "app.claude", Host: "claude-code", Working: true, Trace: filepath.Join(t.TempDir(), "status.json"),
 		Process: os.Getpid(), StartTime: process.StartTime(os.Getpid()), PIDNamespace: process.PIDNamespace(),
@@ -22,6 +26,12 @@ func TestTheBrowserCountsANewDialogButNotifiesOnlyOnceItStays(t *testing.T) {
 	r.must(os.Chtimes(record.Trace, r.clock.Now(), r.clock.Now()))
 	records := r.page.Sessions.Records
 	r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
+}
+
+// Rules: SEE-3.6, WEB-12.1, WEB-12.2
+func TestTheBrowserCountsANewDialogButNotifiesOnlyOnceItStays(t *testing.T) {
+	r := newRig(t)
+	r.showDialog(t)
 
 	for seconds, wantsNotification := range map[int64]bool{0: false, 4: false, 5: true} {
 		r.clock.at.Store(noon + seconds)
@@ -30,5 +40,43 @@ func TestTheBrowserCountsANewDialogButNotifiesOnlyOnceItStays(t *testing.T) {
 		if !strings.Contains(agenda, `"open":1`) || strings.Contains(agenda, "waits at a dialog") != wantsNotification {
 			t.Errorf("after %d seconds, the browser gets %s", seconds, agenda)
 		}
+	}
+}
+
+// Rules: SEE-8.10, WEB-12.2
+func TestTypingDelaysTheNotificationOfADialogButDoesNotRepeatIt(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	var isTyping atomic.Bool
+	r.page.Sessions.LastInput = func(*session.Record) time.Time {
+		if isTyping.Load() {
+			return r.clock.Now()
+		}
+		return time.Time{}
+	}
+
+	r.send("docs", "ann", "old news")
+	b := r.open()
+	b.turnOnNotifications()
+	b.script("open('about:blank'); 0")
+	b.until("document.hidden")
+	b.script(`window.notes = []; window.Notification = class extends Notification {
+		constructor(...all) { super(...all); notes.push(this.body) } }; 0`)
+
+	isTyping.Store(true)
+	r.showDialog(t)
+	r.clock.at.Store(noon + 5)
+
+	for i, step := range []struct {
+		isTyping          bool
+		wantNotifications int
+	}{{true, 0}, {false, 1}, {true, 1}, {false, 1}} {
+		isTyping.Store(step.isTyping)
+
+		// The notification of a message proves that the browser has seen this step.
+		message := fmt.Sprint("step ", i)
+		r.send("docs", "ann", message)
+		b.until(fmt.Sprintf("notes.includes(%q)", message))
+		b.until(fmt.Sprint("notes.filter(note => note.includes('waits at a dialog')).length === ", step.wantNotifications))
 	}
 }

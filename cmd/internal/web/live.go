@@ -73,7 +73,7 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
-		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
+		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog's notification becomes due
 		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}
 		hasChanged := err == nil && version != seen
 		if hasChanged || time.Since(changedAt) > refreshInterval {
@@ -94,7 +94,8 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 }
 
 // agendaJSON returns the data for the browser's notifications: how many messages and alarms wait
-// for the person, the newest messages that are not acked, and the alarms (WEB-12).
+// for the person, the newest messages that are not acked, and the alarms (WEB-12). Of an alarm that
+// typing delays it has only the key, so that a browser that has already notified of it does not forget that.
 func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {
@@ -110,8 +111,14 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	}
 
 	alarms := []map[string]any{}
+	delayed := []string{}
 	for _, alarm := range agenda.Alarms {
-		if !alarm.IsTooNewToNotify && !alarm.IsDelayed {
+		if alarm.IsTooNewToNotify {
+			continue
+		}
+		if alarm.IsDelayed {
+			delayed = append(delayed, alarm.Key)
+		} else {
 			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText(), "link": alarm.Wait.Link})
 		}
 	}
@@ -121,5 +128,5 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 		}
 	}
 
-	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), err
+	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms, "delayed": delayed}), err
 }
