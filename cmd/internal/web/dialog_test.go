@@ -15,15 +15,15 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// showDialog records a session that has just begun to wait at a permission prompt.
-func (r *rig) showDialog(t *testing.T) {
+// showDialog records a session that has waited at a permission prompt since a time.
+func (r *rig) showDialog(t *testing.T, since time.Time) {
 	t.Helper()
 	record := &session.Record{
 		Key: "key", Name: "app.claude", Host: "claude-code", Working: true, Trace: filepath.Join(t.TempDir(), "status.json"),
 		Process: os.Getpid(), StartTime: process.StartTime(os.Getpid()), PIDNamespace: process.PIDNamespace(),
 	}
 	r.must(os.WriteFile(record.Trace, []byte(`{"status":"waiting","waitingFor":"permission prompt"}`), 0o600))
-	r.must(os.Chtimes(record.Trace, r.clock.Now(), r.clock.Now()))
+	r.must(os.Chtimes(record.Trace, since, since))
 	records := r.page.Sessions.Records
 	r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
 }
@@ -31,7 +31,7 @@ func (r *rig) showDialog(t *testing.T) {
 // Rules: SEE-3.6, WEB-12.1, WEB-12.2
 func TestTheBrowserCountsANewDialogButNotifiesOnlyOnceItStays(t *testing.T) {
 	r := newRig(t)
-	r.showDialog(t)
+	r.showDialog(t, r.clock.Now())
 
 	for seconds, wantsNotification := range map[int64]bool{0: false, 4: false, 5: true} {
 		r.clock.at.Store(noon + seconds)
@@ -63,15 +63,23 @@ func TestTypingDelaysTheNotificationOfADialogButDoesNotRepeatIt(t *testing.T) {
 	b.script(`window.notes = []; window.Notification = class extends Notification {
 		constructor(...all) { super(...all); notes.push(this.body) } }; 0`)
 
-	isTyping.Store(true)
-	r.showDialog(t)
-	r.clock.at.Store(noon + 5)
-
+	r.clock.at.Store(noon + 60)
 	for i, step := range []struct {
 		isTyping          bool
+		newDialogAge      time.Duration // zero if the last dialog stays
 		wantNotifications int
-	}{{true, 0}, {false, 1}, {true, 1}, {false, 1}} {
+	}{
+		{isTyping: true, newDialogAge: time.Minute, wantNotifications: 0},
+		{isTyping: false, wantNotifications: 1},
+		{isTyping: true, wantNotifications: 1},
+		{isTyping: false, wantNotifications: 1},
+		{isTyping: true, newDialogAge: 5 * time.Second, wantNotifications: 1}, // the browser has seen no gap before it
+		{isTyping: false, wantNotifications: 2},
+	} {
 		isTyping.Store(step.isTyping)
+		if step.newDialogAge != 0 {
+			r.showDialog(t, r.clock.Now().Add(-step.newDialogAge))
+		}
 
 		// The notification of a message proves that the browser has seen this step.
 		message := fmt.Sprint("step ", i)

@@ -94,8 +94,8 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 }
 
 // agendaJSON returns the data for the browser's notifications: how many messages and alarms wait
-// for the person, the newest messages that are not acked, and the alarms (WEB-12). Of an alarm that
-// typing delays it has only the key, so that a browser that has already notified of it does not forget that.
+// for the person, the newest messages that are not acked, and the alarms (WEB-12). Alarms that typing
+// delays are listed by key only, so that the browser remembers which it has already shown.
 func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {

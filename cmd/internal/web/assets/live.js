@@ -35,7 +35,7 @@ function call({ open, letters, stopped, delayed }) {
 
 // takeStopped is takeNew for dialogs, usage limits, builds and stops. A stop returns to the list after each further
 // turn of its agent, so the latest are remembered. A delayed entry returns when the user stops typing.
-function takeStopped(stopped, delayed) {
+function takeStopped(stopped, delayed = []) {
   const told = recall('stopped') ?? []
   const keys = stopped.map(({ key }) => key)
   const mayReturn = (key) => key.startsWith('stop ') || delayed.includes(key)
