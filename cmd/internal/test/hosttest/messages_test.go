@@ -179,7 +179,10 @@ func TestItemWakesOneSessionOfASharedRole(t *testing.T) {
 	r.tundish("init", "codex", "--as", who, "--wake", "--yes")
 	r.repository("blog", branch)
 	desk := []*session{r.open(codex{}, "app", who), r.open(codex{}, "app", who), r.open(codex{}, "blog", who)}
-	rest() // the last session shows its answer before its turn has ended
+	r.until("every session is idle", func() bool { // a session shows its answer before its turn has ended
+		_, sessions, _ := strings.Cut(r.tundish("agents", "--json"), `"sessions":`)
+		return strings.Count(sessions, `"state":"idle"`) == len(desk)
+	})
 	for _, mail := range []string{"MAIL-first", "MAIL-second", "MAIL-third"} {
 		r.wakes(desk, func() string { r.tundish("send", who, mail); return mail })
 	}
