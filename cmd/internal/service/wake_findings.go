@@ -184,7 +184,7 @@ func explainStoppage(finding *Finding, s session.BlockedSession, until string) {
 
 	finding.About, finding.Command = AboutSession, []string{"doctor"}
 	if s.Reason == rules.Dialog {
-		finding.Key = fmt.Sprint("dialog ", s.Key, " ", s.DialogSince.UnixMicro())
+		finding.Key = fmt.Sprint("dialog ", s.Key, " ", s.Dialog.AnnouncedAt)
 		finding.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", s.Name, s.Detail)
 		if s.Dialog.OfSubagent {
 			finding.Text = fmt.Sprintf("a subagent of %s waits at a dialog (%s)", s.Name, s.Detail)

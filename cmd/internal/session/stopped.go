@@ -28,10 +28,12 @@ func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 }
 
 // TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
-// turn, or shows a dialog. During a dialog, it also changes when the dialog has stayed, and when the
-// user starts or stops typing. working reports whether any session is at work, and so may stop at any
-// moment. A turn that waits at a dialog also counts as working. The caller must keep checking it,
-// because two consecutive dialogs can be told apart only by seeing the gap between them.
+// turn, or shows a dialog. During a dialog, it also changes when the dialog has been open long enough
+// for a notification, and when the user starts or stops typing.
+//
+// working reports whether any session or subagent is in a turn, even at a dialog. While it is
+// true, the caller must keep checking, because two consecutive dialogs can be told apart only by
+// seeing the gap between them.
 func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {

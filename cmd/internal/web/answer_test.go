@@ -131,22 +131,6 @@ func TestTabsShareOneStreamAndNotifyOnce(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "old news")
 	b := r.open()
-	b.turnOnNotifications()
-	b.script("window.tabs = [window, ...Array.from({length: 9}, () => open('/'))]; open('about:blank'); 0")
-	b.until("tabs.every(tab => !tab.document.getElementById('live').hidden && tab.document.hidden)")
-	b.script(`window.notes = []; for (const tab of tabs) tab.Notification = class extends tab.Notification {
-		constructor(...all) { super(...all); notes.push(this.title + ': ' + this.body) } }; 0`)
-	r.question("fixer", "ann", "May I merge?")
-	b.until("tabs.every(tab => tab.document.title.startsWith('(2) ')) && notes.join() === 'fixer waits for your answer: May I merge?'")
-	b.script("dispatchEvent(new Event('pagehide'))")
-	r.send("docs", "ann", "news")
-	b.until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
-	r.mute()
-	b.until("tabs.every(tab => tab.document.title.startsWith('(4) ')) && notes.length === 3 && notes[2].startsWith('An agent needs you: main of me/app')")
-}
-
-// turnOnNotifications presses "Notify me", and lets the tab lose the focus like a real one. The inbox must have a message.
-func (b *browser) turnOnNotifications() {
 	run(b, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
 		_, err := cdp.Call(ctx, tab, permissions.SetPermission, permissions.SetPermissionParams{
 			Permission: &permissions.PermissionDescriptor{Name: "notifications"}, Setting: permissions.PermissionSettingGranted,
@@ -159,4 +143,15 @@ func (b *browser) turnOnNotifications() {
 	b.until("Object.keys(localStorage).some(key => key.endsWith('told'))")
 	run(b, chromedp.Click("#notify"))
 	b.until("document.getElementById('notify').ariaPressed === 'true'")
+	b.script("window.tabs = [window, ...Array.from({length: 9}, () => open('/'))]; open('about:blank'); 0")
+	b.until("tabs.every(tab => !tab.document.getElementById('live').hidden && tab.document.hidden)")
+	b.script(`window.notes = []; for (const tab of tabs) tab.Notification = class extends tab.Notification {
+		constructor(...all) { super(...all); notes.push(this.title + ': ' + this.body) } }; 0`)
+	r.question("fixer", "ann", "May I merge?")
+	b.until("tabs.every(tab => tab.document.title.startsWith('(2) ')) && notes.join() === 'fixer waits for your answer: May I merge?'")
+	b.script("dispatchEvent(new Event('pagehide'))")
+	r.send("docs", "ann", "news")
+	b.until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
+	r.mute()
+	b.until("tabs.every(tab => tab.document.title.startsWith('(4) ')) && notes.length === 3 && notes[2].startsWith('An agent needs you: main of me/app')")
 }

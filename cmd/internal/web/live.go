@@ -73,7 +73,7 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
-		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog's notification becomes due
+		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
 		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}
 		hasChanged := err == nil && version != seen
 		if hasChanged || time.Since(changedAt) > refreshInterval {
@@ -94,8 +94,7 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 }
 
 // agendaJSON returns the data for the browser's notifications: how many messages and alarms wait
-// for the person, the newest messages that are not acked, and the alarms (WEB-12). Alarms that typing
-// delays are listed by key only, so that the browser remembers which it has already shown.
+// for the person, the newest messages that are not acked, and the alarms (WEB-12).
 func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {
@@ -103,6 +102,10 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	}
 
 	newest, err := s.Inbox.Browse(ctx, app.Browse{Queue: "mail:" + s.Person, Limit: 10})
+	if err != nil {
+		return "", err
+	}
+
 	letters := []map[string]any{}
 	for _, item := range newest.Items {
 		if l := messageOf(item.Item); l.ID != 0 && l.Held == 0 && len(item.Acks) == 0 {
@@ -111,14 +114,8 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	}
 
 	alarms := []map[string]any{}
-	delayed := []string{}
 	for _, alarm := range agenda.Alarms {
-		if alarm.IsTooNewToNotify {
-			continue
-		}
-		if alarm.IsDelayed {
-			delayed = append(delayed, alarm.Key)
-		} else {
+		if !alarm.IsTooNewToNotify && !alarm.IsDelayed {
 			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText(), "link": alarm.Wait.Link})
 		}
 	}
@@ -128,5 +125,5 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 		}
 	}
 
-	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms, "delayed": delayed}), err
+	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), nil
 }

@@ -26,20 +26,19 @@ export function listen(tell) {
   addEventListener('pageshow', ({ persisted }) => persisted && lead())
 }
 
-function call({ open, letters, stopped, delayed }) {
+function call({ open, letters, stopped }) {
   document.title = (open ? `(${open}) ` : '') + document.title.replace(/^(\(offline\) )?(\(\d+\) )?/, '')
   if (document.hidden || !document.hasFocus()) return
   takeNew(letters)
-  takeStopped(stopped, delayed)
+  takeStopped(stopped)
 }
 
 // takeStopped is takeNew for dialogs, usage limits, builds and stops. A stop returns to the list after each further
-// turn of its agent, so the latest are remembered. A delayed entry returns when the user stops typing.
-function takeStopped(stopped, delayed = []) {
+// turn of its agent, so the latest are remembered.
+function takeStopped(stopped) {
   const told = recall('stopped') ?? []
   const keys = stopped.map(({ key }) => key)
-  const mayReturn = (key) => key.startsWith('stop ') || delayed.includes(key)
-  remember('stopped', [...keys, ...told.filter((key) => mayReturn(key) && !keys.includes(key)).slice(0, 100)])
+  remember('stopped', [...keys, ...told.filter((key) => key.startsWith('stop ') && !keys.includes(key)).slice(0, 100)])
   return stopped.filter(({ key, quiet }) => !quiet && !told.includes(key))
 }
 
@@ -54,8 +53,8 @@ function takeNew(letters) {
 const button = document.getElementById('notify')
 const wanted = () => recall('notify') === true && window.Notification?.permission === 'granted'
 
-function notify({ letters, stopped, delayed }) {
-  for (const { key, text, link } of takeStopped(stopped, delayed).filter(wanted)) {
+function notify({ letters, stopped }) {
+  for (const { key, text, link } of takeStopped(stopped).filter(wanted)) {
     const note = new Notification('An agent needs you', { body: text, tag: key, requireInteraction: true })
     note.onclick = () => { link ? open(link, '_blank', 'noreferrer') : open('/', 'tundish')?.focus(); note.close() }
   }
