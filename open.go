@@ -66,7 +66,7 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 		_ = store.Close()
 		return nil, err
 	}
-	private.WarnIfUnprepared(ctx, store, o.warn)
+	private.WarnOfSetup(ctx, store, o.warn)
 	return in, nil
 }
 

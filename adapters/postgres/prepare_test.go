@@ -30,7 +30,7 @@ func (p place) prepare(t *testing.T) private.Preparation {
 func (p place) warnings(t *testing.T) (lines []string) {
 	store := newClient(t, p.address).store
 	for range 2 {
-		private.WarnIfUnprepared(t.Context(), store, func(line string) { lines = append(lines, line) })
+		private.WarnOfSetup(t.Context(), store, func(line string) { lines = append(lines, line) })
 	}
 	return lines
 }

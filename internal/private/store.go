@@ -31,9 +31,10 @@ type Store struct {
 	// Prepare installs the optional objects of a schema on a server, and grants the rights on them (PG-16). It
 	// calls building before each index, which may take long.
 	Prepare func(ctx context.Context, building func(index string)) (Preparation, error)
-	// WarnIfUnprepared calls warn if this role lacks something that only Prepare can give it. Once the server has
-	// answered, further calls do nothing.
-	WarnIfUnprepared func(ctx context.Context, warn func(line string))
+	// WarnOfSetup calls warn with what the operator of a long-running process must know: that its role lacks
+	// something that only Prepare can give it (PG-16.4), or that its file is a mount point (STO-5.21). Further
+	// calls repeat no warning.
+	WarnOfSetup func(ctx context.Context, warn func(line string))
 
 	// Outbox is the zero value in the store in memory.
 	Outbox Outbox
@@ -56,9 +57,9 @@ type Preparation struct {
 	Ungranted []string // those that it leaves to the user
 }
 
-// WarnIfUnprepared calls [Store.WarnIfUnprepared], if the store has that.
-func WarnIfUnprepared(ctx context.Context, store any, warn func(line string)) {
-	if check := StoreOf(store).WarnIfUnprepared; check != nil {
+// WarnOfSetup calls [Store.WarnOfSetup], if the store has that.
+func WarnOfSetup(ctx context.Context, store any, warn func(line string)) {
+	if check := StoreOf(store).WarnOfSetup; check != nil {
 		check(ctx, warn)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -76,8 +77,8 @@ func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error))
 	return found, nil
 }
 
-// warnOfEnvironment warns of unsafe permissions, a full disk, a FUSE file system, and a folder that Docker
-// Desktop shares with its host.
+// warnOfEnvironment warns of unsafe permissions, a full disk, a FUSE file system, a folder that Docker
+// Desktop shares with its host, and a file that is mounted on its own.
 func (s *Store) warnOfEnvironment() {
 	folder := filepath.Dir(s.path)
 	s.warnOfFolderMode(folder)
@@ -88,6 +89,9 @@ func (s *Store) warnOfEnvironment() {
 	case s.opts.ContainerOnly && classifyFS(kind) == fsLockless:
 		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
+	}
+	if atomicfile.Mounted(s.path) {
+		s.opts.warn(s.mountWarning())
 	}
 	if platform.DiskFull(folder) {
 		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %s is full", win.Quote(s.path)), Remedy: "free some space"})

@@ -107,7 +107,10 @@ func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
 	s.watchForOverwrites()
 	s.outboxStore = outbox.New(outboxDB{s})
-	s.privateOffer = private.New(private.Store{Self: s, Outbox: outbox.Offer(s.outboxStore), ReportWrites: s.reportWrites, WatchWhileIdle: s.watchWhileIdle})
+	s.privateOffer = private.New(private.Store{
+		Self: s, Outbox: outbox.Offer(s.outboxStore),
+		ReportWrites: s.reportWrites, WatchWhileIdle: s.watchWhileIdle, WarnOfSetup: s.warnOfSetup,
+	})
 	return s
 }
 

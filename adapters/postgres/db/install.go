@@ -75,7 +75,7 @@ func (db *DB) prepareRemedy() string {
 	return "the schema's owner must run: " + address.PrepareCommand(db.location.label)
 }
 
-// warnIfUnprepared implements [private.Store.WarnIfUnprepared].
+// warnIfUnprepared implements [private.Store.WarnOfSetup].
 func (db *DB) warnIfUnprepared(ctx context.Context, warn func(line string)) {
 	if db.wasSurveyed.Swap(true) {
 		return

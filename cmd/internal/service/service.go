@@ -101,11 +101,16 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &Service{
+
+	s := &Service{
 		Inbox: in, Sessions: o.Sessions,
 		Builds:  &builds.Builds{Inbox: in, Sessions: o.Sessions, Now: o.Now, Trust: o.Trust, Program: o.Program, WatchedServers: o.WatchedServers},
 		options: o, db: db, checkedQueues: map[string]bool{}, queuesWithJSONText: map[string]bool{}, notedErrors: map[[2]string]int64{},
-	}, nil
+	}
+	if o.Mode == Server {
+		s.WarnOfFile(ctx)
+	}
+	return s, nil
 }
 
 // Store returns the open store. The Service must not be used after the store's Leave.

@@ -1,9 +1,12 @@
 package librarytest
 
 import (
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/tundish-go/tundish"
@@ -38,5 +41,45 @@ func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 		equal(t, "code without the setting", domain.CodeOf(err), domain.Unsupported)
 		equal(t, "id with the setting", must(writer.Publish(t.Context(), message("q", "1"))).ID, want+1)
 		equal(t, "items that the reader sees", must(reader.Queues(t.Context()))[0].Count, want+1)
+	}
+}
+
+// The test runs itself in a mount namespace.
+// Rules: STO-5.21
+func TestServiceWarnsOnceOfEachMountedFile(t *testing.T) {
+	const inside = "TUNDISH_TEST_IN_CONTAINER"
+	if os.Getenv(inside) == "" {
+		if exec.Command("unshare", "-rm", "mount", "--bind", os.DevNull, os.DevNull).Run() != nil {
+			t.Skip("this user cannot mount files in a namespace")
+		}
+		again := exec.Command("unshare", "-rm", must(os.Executable()), "-test.run=^"+t.Name()+"$")
+		again.Env = append(os.Environ(), inside+"=1")
+		if out, err := again.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return
+	}
+
+	folder := t.TempDir()
+	for _, name := range []string{"jobs.db", "mail.db"} {
+		outside, path := filepath.Join(t.TempDir(), name), filepath.Join(folder, name)
+		check(os.WriteFile(outside, nil, 0o600))
+		check(os.WriteFile(path, nil, 0o600))
+		check(syscall.Mount(outside, path, "", syscall.MS_BIND, ""))
+		t.Cleanup(func() { check(syscall.Unmount(path, syscall.MNT_DETACH)) })
+	}
+	check(os.Symlink("jobs.db", filepath.Join(folder, "link.db")))
+
+	var log strings.Builder
+	for _, name := range []string{"link.db", "plain.db", "mail.db", "jobs.db", "mail.db"} {
+		options := tundish.Options{Database: filepath.Join(folder, name), NoConfig: true, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		box := must(tundish.Open(t.Context(), options))
+		must(box.Publish(t.Context(), message("q", "1")))
+		check(box.Close())
+	}
+
+	lines := strings.Split(strings.TrimSpace(log.String()), "\n")
+	if len(lines) != 2 || !strings.Contains(lines[0], `jobs.db\" is mounted on its own`) || !strings.Contains(lines[1], `mail.db\" is mounted on its own`) {
+		t.Errorf("want one warning for jobs.db and one for mail.db, got:\n%s", &log)
 	}
 }

@@ -106,7 +106,7 @@ func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeB
 			return err
 		}
 		if o.log != nil {
-			private.WarnIfUnprepared(ctx, store, func(line string) { o.log.Warn(line) })
+			private.WarnOfSetup(ctx, store, func(line string) { o.log.Warn(line) })
 		}
 		return do(openedOutbox{box, newView(env, store, settings)}, all)
 	})
