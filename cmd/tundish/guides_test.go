@@ -18,9 +18,9 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// TestExamplesInTheGuidesWork runs the blocks of each guide in their order. A block of sh must succeed, and print what a
-// block of text right behind it shows, in which a last line "…" stands for the rest. A console must print what it shows.
-// Times and random ids do not count. A program in Python must succeed, and a configuration must be valid.
+// TestExamplesInTheGuidesWork runs the blocks of each guide in their order. A block of sh must succeed. If a block of text
+// follows it, it is an [example], as is each command of a console. A program in Python must succeed, and a configuration
+// must be valid.
 func TestExamplesInTheGuidesWork(t *testing.T) {
 	for i, page := range guidePages(t) {
 		t.Run(topicOf(page), func(t *testing.T) {
@@ -180,20 +180,14 @@ func newGuide(t *testing.T, b build) guide {
 func (g guide) run(t *testing.T, block fence) {
 	switch block.kind {
 	case "sh":
-		out := g.must(t, "sh", "-euc", ". \"$BEFORE\"\n"+block.body)
-		if start, cut := strings.CutSuffix(block.output, "\n…\n"); cut && strings.HasPrefix(out, start+"\n") {
-			out = block.output
+		if block.output != "" {
+			g.try(t, example{script: block.body, output: block.output})
+			return
 		}
-		if got, want := timeless(out), timeless(block.output); block.output != "" && got != want {
-			t.Errorf("%s\nprints\n%s\nand not\n%s", block.body, got, want)
-		}
+		g.must(t, "sh", "-euc", ". \"$BEFORE\"\n"+block.body)
 	case "console":
-		for _, part := range strings.Split("\n"+block.body, "\n$ ")[1:] {
-			command, want, _ := strings.Cut(part, "\n")
-			out := g.must(t, "sh", "-uc", ". \"$BEFORE\"\n"+command+"\ncode=$?; [ $code -eq 0 ] || echo \"(exit $code)\"")
-			if strings.TrimRight(timeless(out), "\n") != strings.TrimRight(timeless(want), "\n") {
-				t.Errorf("$ %s\nprints\n%s\nand not\n%s", command, out, want)
-			}
+		for _, e := range consoleExamples(block.body) {
+			g.try(t, e)
 		}
 	case "yaml":
 		if isConfiguration(block) {
@@ -227,12 +221,14 @@ func (g guide) must(t *testing.T, name string, args ...string) string {
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("%s\n%v\n%s%s", strings.Join(slices.Concat([]string{name}, args), " "), err, &stdout, &stderr)
 	}
-	out := strings.ReplaceAll(stdout.String(), " --config "+g.folder+"/c.yml", "") // the wrapper's
-	return strings.ReplaceAll(out, g.folder+"/home/", "/home/ann/")
+	return g.asForReader(stdout.String())
 }
 
-// timeless replaces points in time, and the ids of entries.
-func timeless(text string) string {
-	text = regexp.MustCompile(`\bob_[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`).ReplaceAllString(text, "ENTRY")
-	return regexp.MustCompile(`\b1[0-9]{9}\b`).ReplaceAllString(text, "TIME")
+// asForReader removes the wrapper's flag from an output, and gives it the paths of a default installation.
+func (g guide) asForReader(output string) string {
+	return strings.NewReplacer(
+		" --config "+g.folder+"/c.yml", "",
+		g.folder+"/home/", "/home/ann/",
+		g.folder+"/mail/t.", "/home/ann/.local/state/tundish/tundish.",
+	).Replace(output)
 }
