@@ -147,9 +147,10 @@ func Quote(word string) string {
 	if !win.Is {
 		plain += "@%,"
 	}
-	endsClause := strings.HasSuffix(word, ",") // in a message, that would mark the end of the command
+	endsClause := strings.HasSuffix(word, ",")   // in a message, that would mark the end of the command
+	namesProgram := strings.HasPrefix(word, "=") // zsh replaces =ls with the path of ls
 	switch {
-	case word != "" && strings.TrimLeft(word, plain) == "" && !endsClause:
+	case word != "" && strings.TrimLeft(word, plain) == "" && !endsClause && !namesProgram:
 		return word
 	case win.Is:
 		return quoteForWindows(word)
