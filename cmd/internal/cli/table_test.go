@@ -67,6 +67,9 @@ func TestColumnsStayAlignedWithWideCharacters(t *testing.T) {
 		"\u0645\u200c\u0631":         "\u0645\u200c\u0631      x",
 		"\U0001f9d1\u200d\U0001f4bb": "\U0001f9d1\u200d\U0001f4bb      x",
 		"\u2705\u2713":               "\u2705\u2713     x",
+		"\U0001f195\u2b1c":           "\U0001f195\u2b1c    x",
+		"\U0001f5d1\ufe0f":           "\U0001f5d1\ufe0f      x",
+		"\uff21\uff71":               "\uff21\uff71     x",
 		"\u2764\ufe0f":               "\u2764\ufe0f      x",
 	} {
 		if got := formatRow([]string{cell, "x"}, []int{6, 1}); got != want {
