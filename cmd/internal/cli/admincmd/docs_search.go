@@ -48,7 +48,7 @@ func newNoMatchError(text string) error {
 // findGuides returns the guides that contain all of the phrases, the most relevant first.
 func findGuides(phrases ...string) (found []searchResult) {
 	for _, g := range topics() {
-		page := g.text()
+		page := withoutTestMarks(g.text())
 		searched := flatten(g.topic + "\n" + g.about + "\n" + page)
 		isMissing := func(phrase string) bool { return !strings.Contains(searched, flatten(phrase)) }
 		if !slices.ContainsFunc(phrases, isMissing) {

@@ -65,6 +65,20 @@ func TestLinksReadWellOffline(t *testing.T) {
 	}
 }
 
+// Rules: CMD-0.25
+func TestOnlyTheMarksForTestsAreRemoved(t *testing.T) {
+	for page, want := range map[string]string{
+		"```sh needs a real agent\nclaude -p hi\n```\n": "```sh\nclaude -p hi\n```\n",
+		"  ```console piped\n  $ date\n  ```\n":         "  ```console\n  $ date\n  ```\n",
+		"```sh\nmake test\n```\nIt needs Go.\n":         "```sh\nmake test\n```\nIt needs Go.\n",
+		"Write ```sh needs a browser there.\n":          "Write ```sh needs a browser there.\n",
+	} {
+		if got := withoutTestMarks(page); got != want {
+			t.Errorf("%q becomes %q, want %q", page, got, want)
+		}
+	}
+}
+
 func TestPhrasesAreFoundAcrossLines(t *testing.T) {
 	for phrase, want := range map[string]bool{"dead letter": true, "A  DEAD": true, "deadletter": false, "letter dead": false} {
 		if got := containsPhrase("- A dead\n  letter stays.", phrase); got != want {

@@ -19,6 +19,12 @@ func (g guide) text() string {
 	return rewriteLinks(g.topic+".md", string(page))
 }
 
+// withoutTestMarks removes whatever follows the language in the first line of a fence, as in "sh needs a real agent".
+// Only the tests of the guides read that (CMD-0.25).
+func withoutTestMarks(page string) string {
+	return regexp.MustCompile("(?m)^( *```\\w+) .*$").ReplaceAllString(page, "$1")
+}
+
 // rewriteLinks replaces each Markdown link or picture outside of code with words that lead to its target. name is the
 // page's file.
 func rewriteLinks(name, page string) string {
