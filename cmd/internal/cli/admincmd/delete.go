@@ -76,10 +76,27 @@ func requireSubscription(ctx context.Context, env *cli.Env, in *app.Inbox, name 
 }
 
 func printDeleted(env *cli.Env, d app.Deleted) {
+	if env.Tabular() {
+		env.Print("%s", env.ScreenSize().WrapAfter("", "  ", deletionText(d)))
+		return
+	}
+
 	bindings := humanize.Count(int64(len(d.Subscribers)), "binding")
 	if len(d.Subscribers) > 0 {
 		bindings += " (" + strings.Join(d.Subscribers, ", ") + ")"
 	}
 	env.PrintResult(d, "deleted %s: %s, %s, %s, %s\n", d.Subscription, bindings,
 		humanize.Count(d.Acks, "ack"), humanize.Count(d.Leases, "lease"), humanize.Count(d.Shown, "shown mark"))
+}
+
+// deletionText tells a person what has gone with a subscription.
+func deletionText(d app.Deleted) string {
+	text := "deleted " + d.Subscription
+	if len(d.Subscribers) > 0 {
+		text += " with " + humanize.Count(int64(len(d.Subscribers)), "subscriber") + " (" + strings.Join(d.Subscribers, ", ") + ")"
+	}
+	if d.Acks+d.Leases > 0 {
+		text += "; it had " + humanize.Count(d.Acks, "ack") + " and " + humanize.Count(d.Leases, "lease")
+	}
+	return text
 }
