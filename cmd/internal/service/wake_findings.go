@@ -155,7 +155,7 @@ func explainWaiter(say func(remedy, format string, args ...any), s session.Block
 	case rules.WaiterKilled:
 		say("to start another, "+prompt, "mail cannot wake %s, because its waiter was killed%s", s.Name, afterColon(s.Detail))
 	case rules.WaiterMissing:
-		say("to start one, "+prompt+"; tundish log says if a hook has failed", "mail cannot wake %s, because its waiter is missing%s", s.Name, afterColon(s.Detail))
+		say("to start one, "+prompt+"; if that does not help, run tundish doctor", "mail cannot wake %s, because its waiter is missing%s", s.Name, afterColon(s.Detail))
 	case rules.WaiterStuck:
 		say("to start another, "+prompt, "mail cannot wake %s, because its waiter makes no progress%s", s.Name, afterColon(s.Detail))
 	case rules.RecordDamaged:
@@ -165,7 +165,7 @@ func explainWaiter(say func(remedy, format string, args ...any), s session.Block
 	case rules.NoticeFailed:
 		say("check that "+s.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", s.Name, s.Detail)
 	case rules.NoticeIgnored:
-		say(prompt+"; tundish log says if a hook has failed", "mail does not reach %s, although it was sent %d notices", s.Name, rules.MaxNotices)
+		say(prompt+"; if that does not help, run tundish doctor", "mail does not reach %s, although it was sent %d notices", s.Name, rules.MaxNotices)
 	case rules.NoWaiter:
 		say(prompt+"; tundish init --wake lets mail wake sessions", "mail for %s waits for its next prompt, because it has no waiter", s.Name)
 	}

@@ -33,6 +33,17 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 	}
 }
 
+// Another tool may have removed the hooks. A prompt does not help then, and only doctor finds the cause.
+// Rules: WAKE-9.1
+func TestSessionWhoseHooksAreSilentLeadsToDoctor(t *testing.T) {
+	for _, reason := range []rules.Reason{rules.WaiterMissing, rules.NoticeIgnored} {
+		blocked := session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: reason}, Record: session.Record{Name: "app.claude"}}
+		if remedy := explainBlocker(blocked, time.Now()).Remedy; !strings.HasSuffix(remedy, "run tundish doctor") {
+			t.Errorf("%s: the remedy is %q", reason, remedy)
+		}
+	}
+}
+
 // Rules: SES-8.7
 func TestARemovalNeedsAttentionOnlyInItsLastWeek(t *testing.T) {
 	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
