@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -66,7 +67,20 @@ func parseDocument(file string, text []byte) (value, error) {
 	if n, _ := fmt.Sscanf(reason, "line %d:", &root.line); n == 1 {
 		_, reason, _ = strings.Cut(reason, ": ")
 	}
+	if hasValueEndingInColon(text, root.line) {
+		reason += `; put a value that ends with a colon in quotation marks, as in deliver: "mail:"`
+	}
 	return root, root.errorf("this is not YAML: %s", reason)
+}
+
+// hasValueEndingInColon reports whether the line with a number, from 1, has a key whose unquoted value ends with a colon.
+// YAML takes that value for another key.
+func hasValueEndingInColon(text []byte, number int) bool {
+	lines := bytes.Split(text, []byte("\n"))
+	if number < 1 || number > len(lines) {
+		return false
+	}
+	return regexp.MustCompile(`^[ -]*\w+: +\w[^#]*:\s*( #.*)?$`).Match(lines[number-1])
 }
 
 // errorf returns an error about the value, which names its file, line and key (CFG-2).
