@@ -33,6 +33,17 @@ func Operands(names ...string) cobra.PositionalArgs {
 	}
 }
 
+// OperandsAndText is Operands for a command whose last argument is an optional text. If there are too many, the text
+// lacked quotation marks and was split by the shell.
+func OperandsAndText(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if text := len(names); len(args) > text+1 {
+			return Usage("put the whole text in quotation marks", "unexpected argument %q after %q", domain.Shorten(args[text+1]), domain.Shorten(args[text]))
+		}
+		return Operands(slices.Concat(names, []string{"[TEXT]"})...)(cmd, args)
+	}
+}
+
 // Usage returns the error for an invalid command line, which exits with code 2 (CMD-4).
 func Usage(remedy, format string, args ...any) error {
 	return invalid.Errorf(remedy, format, args...)

@@ -15,13 +15,28 @@ const limitsAdvice = `limits are set in the configuration, by default ~/.config/
 // surplusOperandAdvice returns the remedy for an operand too many, which is usually meant as the value of a flag.
 func surplusOperandAdvice(cmd *cobra.Command) string {
 	usage := "usage: " + cmd.UseLine()
-	switch {
+	switch split := flagsThatMayBeSplit(cmd); {
+	case len(split) > 0:
+		return "if it belongs to " + strings.Join(split, " or ") + ", put that whole value in single quotes; " + usage
 	case cmd.CommandPath() == "tundish retention":
 		return limitsAdvice
 	case len(flagNames(cmd)) == 0:
 		return usage
 	}
 	return usage + "; " + flagList(cmd)
+}
+
+// flagsThatMayBeSplit returns the given flags that take a text or an expression, but have got only one word. The shell
+// may have split their values (SURE-4.7).
+func flagsThatMayBeSplit(cmd *cobra.Command) (names []string) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		placeholder, _ := pflag.UnquoteUsage(flag)
+		takesWords := slices.Contains([]string{"EXPRESSION", "TEXT", "REASON", "COMMAND", "JSON"}, placeholder)
+		if takesWords && !strings.Contains(flag.Value.String(), " ") {
+			names = append(names, "--"+flag.Name)
+		}
+	})
+	return names
 }
 
 // flagMeanings returns the advice for flags that a command lacks. One that is for this command comes first.
@@ -41,6 +56,10 @@ func flagMeanings(cmd *cobra.Command) []meaning {
 		"work": {
 			{"concurrency workers parallel jobs j P", "a runner does one job at a time; for parallel work, start several with the same command"},
 			{"retries max-retries attempts max-attempts", "attempts are a rule of the subscription; to set them, run tundish subscribe NAME --as worker --max-attempts N"},
+		},
+		"outbox run": {
+			{"verify verifier", "a verifier is set in the configuration, with verify: in a route under outbox.routes; tundish docs outbox explains it"},
+			{"ledger order idempotent", "that is a key of a route in the configuration, under outbox.routes; tundish docs outbox explains it"},
 		},
 		"retention":     {{"max-age max-items ttl set", limitsAdvice}},
 		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},

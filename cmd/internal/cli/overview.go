@@ -1,5 +1,11 @@
 package cli
 
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
 // overview is printed when tundish is run on a terminal without a command.
 const overview = "tundish: an inbox and an outbox for coding agents\n\n" + mainCommands + `
 "tundish --help" lists all commands. New here? "tundish docs getting-started"
@@ -25,4 +31,18 @@ func (env *Env) missingCommand() error {
 	}
 	env.Print("%s", overview)
 	return Silent(err)
+}
+
+// missingSubcommand is missingCommand for a group of commands. A terminal gets the group's help (CMD-0.24).
+func (env *Env) missingSubcommand(group *cobra.Command) error {
+	remedy := "one of " + strings.Join(commandNames(group), ", ") + " must follow, such as " + group.CommandPath() + " list --help"
+	missing := Usage(remedy, "a command is missing")
+	if !env.IsScreen(env.Stdout) {
+		return missing
+	}
+
+	if err := group.Help(); err != nil {
+		return err
+	}
+	return Silent(missing)
 }

@@ -33,7 +33,7 @@ extend an earlier one, but never shortens it.
 
 With --subscription, pause a subscription of jobs instead, on all machines. No
 worker, pull or hook gets a job from it until you run the same command with --lift.
-Running jobs finish, and new ones wait. Releases before 0.8.0 ignore this pause.
+Running jobs finish, and new ones wait.
 
 Without arguments, list the pauses.`,
 		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift\n  tundish pause --subscription shipping",

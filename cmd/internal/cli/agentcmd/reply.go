@@ -22,7 +22,7 @@ ME defaults to TUNDISH_AS, then the calling session, then the message's
 recipient.`,
 		Example: `  tundish reply 17 'yes, merge it'
   tundish reply 17 - <review.md`,
-		Args:              textOperands("ID"),
+		Args:              cli.OperandsAndText("ID"),
 		ValidArgsFunction: completeOpenMessages(env),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var tags inboxcmd.Tags

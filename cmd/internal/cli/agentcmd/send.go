@@ -56,7 +56,7 @@ and "unschedule N" takes it back. To set a reminder, send to your own name.
   tundish send reviewer 'look at the deploy' --delay 20m --expires 2h
   tundish send reviewer 'sum up the day' --at 17:00
   verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,
-		Args: textOperands("WHO"),
+		Args: cli.OperandsAndText("WHO"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request, err := flags.buildRequest(env, cmd, args[0])
 			if err != nil {
@@ -160,17 +160,6 @@ func startNotifierFor(ctx context.Context, env *cli.Env, to string) {
 	}
 	if to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.Sessions().StartNotifier(ctx, env.Launch(env.Notifications))
-	}
-}
-
-// textOperands checks the arguments of a command that takes a text. If there are too many, the text
-// lacked quotation marks and was split by the shell.
-func textOperands(name string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) > 2 {
-			return cli.Usage("put the whole text in quotation marks", "unexpected argument %q after %q", domain.Shorten(args[2]), domain.Shorten(args[1]))
-		}
-		return cli.Operands(name, "[TEXT]")(cmd, args)
 	}
 }
 

@@ -24,16 +24,21 @@ func accept(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept WORKSPACE SESSION [TEXT]",
 		Short: "Accept a prompt for a session and print its id",
-		Long: `Accept a prompt for a session and print its id once it is on disk.
+		Long: `Accept a prompt for a session and print its id once it is on disk. It waits
+there until a worker, "tundish outbox run", delivers it.
+
+WORKSPACE is a name of your choice, such as a project's. SESSION says who gets
+the prompt: an agent's name such as app.claude, or an id that your receiver
+knows.
 
 Without TEXT, or with -, the prompt is read from standard input, minus its final
 newline. If --id was already used for this session, nothing is stored, and the
 command prints "duplicate" with the original's id and state. A parked workspace
 still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
-		Example: `  tundish outbox accept web ses_1 'run the tests again'
+		Example: `  tundish outbox accept web app.claude 'run the tests again'
   git diff | tundish outbox accept web ses_1 --id review-17 --user ann
   tundish outbox accept web ses_1 --model '{"name":"small"}' -- '-v means what?'`,
-		Args:              cli.Operands("WORKSPACE", "SESSION", "[TEXT]"),
+		Args:              cli.OperandsAndText("WORKSPACE", "SESSION"),
 		ValidArgsFunction: completeEntries(env, 2),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			text := ""

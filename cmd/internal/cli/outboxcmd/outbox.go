@@ -29,7 +29,11 @@ func Outbox(*cli.Env) *cobra.Command {
 "outbox accept" returns once the prompt is on disk, and a worker, "outbox run",
 delivers it. After an interrupted send, the worker checks whether the prompt
 arrived before resending it. Each session gets one prompt at a time,
-independently of the others. "outbox status" says what is wrong, and what to do.`,
+independently of the others. "outbox status" says what is wrong, and what to do.
+
+A prompt is for a SESSION in a WORKSPACE. The workspace is a name of your
+choice, such as a project's, by which prompts are routed and paused. With
+"--deliver mail:", the session is a name that "tundish agents" lists.`,
 		Example: `  tundish outbox accept web app.claude 'run the tests again' --id chat-17
   tundish outbox run --deliver mail:
   tundish outbox status`,
