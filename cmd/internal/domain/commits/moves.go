@@ -40,22 +40,11 @@ func foldersOf(name string) []string {
 	return strings.FieldsFunc(path.Dir("/"+name), func(r rune) bool { return r == '/' })
 }
 
-// StaysTracked reports whether a file stays in git after an unstaged move to an ignored path. With another name it is
-// probably a backup, and a secret that enters a folder for secrets is meant to leave git.
-func StaysTracked(from, to string) bool {
-	hidesSecret := suggestsSecret(path.Base(to)) && entersSecretFolder(from, to)
-	return path.Base(from) == path.Base(to) && !hidesSecret
-}
-
-// StaysTrackedIfEdited is StaysTracked for a file that the job has edited too, and may have filled with a secret.
-func StaysTrackedIfEdited(from, to string) bool {
-	mayBeSecret := suggestsSecret(path.Base(to)) || entersSecretFolder(from, to)
-	return path.Base(from) == path.Base(to) && !mayBeSecret
-}
-
-func entersSecretFolder(from, to string) bool {
-	isNewAndSecret := func(folder string) bool { return suggestsSecret(folder) && !slices.Contains(foldersOf(from), folder) }
-	return slices.ContainsFunc(foldersOf(to), isNewAndSecret)
+// StaysTracked reports whether a file stays in git after an unstaged move to an ignored path. Only an exception does. With
+// another name it is probably a backup, and a secret may be meant to leave git.
+func (b Baseline) StaysTracked(from, to string) bool {
+	keepsName := path.Base(from) == path.Base(to)
+	return b.exceptions[from] && keepsName && !suggestsSecret(path.Base(to))
 }
 
 // Removals returns the paths that some staged work removes, by base name. It omits files that have only changed folders.
@@ -113,7 +102,7 @@ var templateMark = regexp.MustCompile(`[._-](default|dist|example|sample|templat
 // StagedMoves returns the paths to which a job has moved tracked files, although git ignores those paths.
 //
 // Such a file has the content or the name of one that was removed. If several compete for one origin, none counts, since
-// the job may have staged a whole folder of packages. A new file that git does not ignore competes for its name too.
+// the job may have staged a whole folder of packages. A new file that git does not ignore competes too.
 func (b Baseline) StagedMoves(changes []Change) []string {
 	isCandidate := func(change Change) bool {
 		return change.IsNew() && change.IsStaged && !change.IsDeleted && b.isHidden(change)
@@ -123,15 +112,17 @@ func (b Baseline) StagedMoves(changes []Change) []string {
 	hadTemplate := map[string]bool{}
 	for _, change := range changes {
 		base := path.Base(change.Path)
+		isNewWork := change.IsNew() && !change.IsDeleted && !b.isHidden(change)
+		hasKnownContent := change.New.Object != ""
 		switch {
 		case change.IsDeleted && !change.IsNew():
 			countLikenesses(removed, base, change.Old.Object)
 			if filledIn := templateMark.ReplaceAllString(base, ""); filledIn != base {
 				hadTemplate[filledIn] = true
 			}
-		case isCandidate(change):
+		case isCandidate(change), isNewWork && hasKnownContent:
 			countLikenesses(added, base, change.New.Object)
-		case change.IsNew() && !change.IsDeleted && !b.isHidden(change):
+		case isNewWork:
 			added[likeness{base: base}]++
 		}
 	}

@@ -29,18 +29,18 @@ func TestNamesOfSecretsAreNeverCommon(t *testing.T) {
 }
 
 // Rules: WORK-8.18
-func TestBackupsAndHiddenSecretsLeaveGit(t *testing.T) {
-	for move, want := range map[[2]string]bool{
-		{"a.log", "auth/a.log"}:                 true,
-		{"a.log", "a.log.bak"}:                  false,
-		{"old/.env", ".env"}:                    true,
-		{"key.pem", "secrets/key.pem"}:          false,
-		{"certs/key.pem", "test/certs/key.pem"}: true,
-	} {
-		if got := StaysTracked(move[0], move[1]); got != want {
-			t.Errorf("after the move %q, the file stays tracked: %v", move, got)
-		}
+func TestOnlyAnExceptionStaysTrackedAfterAPlainMove(t *testing.T) {
+	type move struct{ exception, from, to string }
+	staysTracked := func(m move) bool {
+		return Baseline{}.Next(Status{Exceptions: []string{m.exception}}).StaysTracked(m.from, m.to)
 	}
+
+	check := table.Of(t, move{exception: "old/a.log", from: "old/a.log", to: "new/a.log"}, staysTracked)
+	check("it keeps its name", true, nil)
+	check("only its namesake is an exception", false, func(m *move) { m.from = "src/a.log" })
+	check("it is renamed", false, func(m *move) { m.to = "old/a.log.bak" })
+	check("its name suggests a secret", false, func(m *move) { *m = move{exception: "old/.env", from: "old/.env", to: ".env"} })
+	check("only its new folder suggests one", true, func(m *move) { m.to = "auth/a.log" })
 }
 
 // Rules: WORK-8.18
@@ -68,6 +68,12 @@ func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
 	check("its folder was ignored", true, func(f *facts) { f.ignored = "new/" })
 	check("an ignored file had its path", false, func(f *facts) { f.ignored = "new/a.log" })
 	check("it has a rival", false, func(f *facts) { f.other = f.to; f.other.Path = "other/a.log" })
+	check("staged work is the same file", false, func(f *facts) { f.other = Change{Path: "src/a.log", New: f.to.New, IsStaged: true} })
+	check("it was renamed, and staged work has its content", false, func(f *facts) {
+		f.to.Path = "b.log"
+		f.other = Change{Path: "c.txt", New: f.to.New, IsStaged: true}
+	})
+	check("staged work has only its name", true, func(f *facts) { f.other = Change{Path: "src/a.log", New: Entry{Object: "other"}, IsStaged: true} })
 	check("it has kept the name of a secret", true, func(f *facts) { f.from.Path, f.to.Path = "old/.env", "new/.env" })
 	check("it has got such a name", false, func(f *facts) { f.to.Path = ".env" })
 
@@ -84,14 +90,16 @@ func TestAStagedFileWithARemovedOriginWasMoved(t *testing.T) {
 }
 
 // Rules: WORK-8.18
-func TestAnEditedFileStaysTrackedUnlessItMayBeASecret(t *testing.T) {
-	type move struct{ from, to string }
-	check := table.Of(t, move{from: "maker/a.js", to: "build/a.js"}, func(m move) bool { return StaysTrackedIfEdited(m.from, m.to) })
-
-	check("it keeps its name", true, nil)
-	check("it is renamed", false, func(m *move) { m.to = "build/b.js" })
-	check("its name suggests a secret", false, func(m *move) { m.from, m.to = "key.js", "build/key.js" })
-	check("its new folder suggests one", false, func(m *move) { m.to = "private/a.js" })
+func TestAnUnstagedFileClaimsOnlyOneRemovedNamesake(t *testing.T) {
+	moved := Baseline{}.StagedMoves([]Change{
+		{Path: "one/a.log", Old: Entry{Object: "first"}, IsDeleted: true},
+		{Path: "two/a.log", Old: Entry{Object: "second"}, IsDeleted: true},
+		{Path: "ignored/a.log", New: Entry{Object: "edited"}, IsStaged: true, IsIgnored: true},
+		{Path: "shown/a.log", IsUnstaged: true, IsUntracked: true},
+	})
+	if !slices.Equal(moved, []string{"ignored/a.log"}) {
+		t.Errorf("the moved files are %q, want the ignored one", moved)
+	}
 }
 
 // Rules: WORK-8.19

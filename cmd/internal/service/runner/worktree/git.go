@@ -56,9 +56,10 @@ func settings(runsHooks bool) (flags []string) {
 type call struct {
 	args      []string
 	input     string
-	index     string // the file that replaces the index; empty for none
-	folder    string // empty for the top of the worktree
-	runsHooks bool   // or asks where they are
+	variables []string // they overrule the user's
+	index     string   // the file that replaces the index; empty for none
+	folder    string   // empty for the top of the worktree
+	runsHooks bool     // or asks where they are
 }
 
 // run is the only function that starts git. Like a job's program, git gets no Ctrl-C from the terminal, and does not
@@ -68,6 +69,7 @@ func (w *Worktree) run(ctx context.Context, c call, stdout, stderr io.Writer, dr
 		"GIT_OPTIONAL_LOCKS=1", // git status must refresh the index, or each call would read the changed files again
 		"GIT_EDITOR=:",         // as git commit tells its hooks
 	)
+	env = append(env, c.variables...)
 	if c.index != "" {
 		env = append(env, "GIT_INDEX_FILE="+w.pathForHooks(c.index))
 	}
@@ -105,9 +107,9 @@ func (w *Worktree) git(ctx context.Context, args ...string) (string, error) {
 }
 
 // lookUp runs a command that exits with 1 if it finds nothing. That is an answer, unlike any other failure.
-func (w *Worktree) lookUp(ctx context.Context, args ...string) (output string, isFound bool, _ error) {
+func (w *Worktree) lookUp(ctx context.Context, c call) (output string, isFound bool, _ error) {
 	const foundNothing = 1
-	output, err := w.git(ctx, args...)
+	output, err := w.output(ctx, c)
 	if failure, hasRun := errors.AsType[*gitError](err); hasRun && failure.code == foundNothing {
 		return "", false, nil
 	}

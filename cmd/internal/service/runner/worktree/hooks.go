@@ -21,7 +21,7 @@ func (w *Worktree) findMessageHooks(ctx context.Context) error {
 	}
 	w.hooksFolder = absolute(w.top, folder)
 
-	events, _, err := w.lookUp(ctx, "config", "--get-regexp", `^hook\..*\.event$`)
+	events, _, err := w.lookUp(ctx, call{args: []string{"config", "--get-regexp", `^hook\..*\.event$`}})
 	if err != nil {
 		return err
 	}

@@ -1,30 +1,49 @@
 package worktree
 
 import (
+	"context"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
-	"github.com/tundish-go/tundish/cmd/internal/lib/birth"
 )
 
-// This file follows the tracked files that a move could otherwise take out of git (WORK-8.18).
+// This file follows the tracked files that a job moves to ignored paths (WORK-8.18).
 
-// unstagedMoves returns the tracked files that were moved without git, and that its status lists only as ignored. A job
-// that edits the ignore rules may mean to stop tracking it.
-func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
-	newlyIgnored := w.newlyIgnored(status)
-	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 || w.hasEditedIgnoreRules(status) {
-		return nil
+// exceptionsAmong returns the tracked files that an ignore rule matches, either to ignore them or to keep them.
+func (w *Worktree) exceptionsAmong(ctx context.Context, names []string) (exceptions []string, _ error) {
+	if len(names) == 0 {
+		return nil, nil
 	}
 
-	return w.untrackedIn(newlyIgnored, func(name string) bool {
-		return w.wasTracked[name] || commits.StaysTracked(w.movedFrom(name), name)
+	// The command refuses most of the magic of pathspecs, whether that comes from a name's first colon or from a variable.
+	output, _, err := w.lookUp(ctx, call{
+		args:      []string{"check-ignore", "-z", "--verbose", "--no-index", "--stdin"},
+		input:     "./" + strings.Join(names, "\x00./") + "\x00",
+		variables: []string{"GIT_LITERAL_PATHSPECS=0", "GIT_GLOB_PATHSPECS=0", "GIT_NOGLOB_PATHSPECS=0", "GIT_ICASE_PATHSPECS=0"},
 	})
+	if err != nil {
+		return nil, err
+	}
+
+	for fields := range slices.Chunk(records(output), 4) { // the rule's file, line and pattern, and the path
+		exceptions = append(exceptions, strings.TrimPrefix(fields[len(fields)-1], "./"))
+	}
+	return exceptions, nil
+}
+
+// unstagedMoves returns the files that stay tracked after a move without git, although its status lists them only as ignored.
+func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
+	newlyIgnored := w.newlyIgnored(status)
+	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 {
+		return nil
+	}
+	return w.untrackedIn(newlyIgnored, func(name string) bool { return w.baseline.StaysTracked(w.movedFrom(name), name) })
 }
 
 func (w *Worktree) newlyIgnored(status commits.Status) []string {
@@ -86,16 +105,6 @@ func (w *Worktree) untrackedIn(ignored []string, selects func(name string) bool)
 	return changes
 }
 
-// hasEditedIgnoreRules reports whether the job has written a .gitignore that git shows. Moving one does not count.
-func (w *Worktree) hasEditedIgnoreRules(status commits.Status) bool {
-	const rulesFile = ".gitignore"
-	isEdited := func(name string) bool {
-		return path.Base(name) == rulesFile && !isMissing(w.pathOf(name)) && w.uneditedOriginOf(name, w.tracked) == ""
-	}
-	return slices.ContainsFunc(status.Changes, func(change commits.Change) bool { return isEdited(change.Path) }) ||
-		slices.ContainsFunc(w.tracked.byBase[rulesFile], func(file knownFile) bool { return isEdited(file.name) })
-}
-
 // markTracked sets WasTracked. It remembers those paths, because the job or its check may still edit the files.
 func (w *Worktree) markTracked(changes []commits.Change) {
 	for _, name := range w.baseline.StagedMoves(changes) {
@@ -110,20 +119,11 @@ func (w *Worktree) markTracked(changes []commits.Change) {
 	}
 }
 
-// movedFrom returns the tracked path that a file has left, or "". A file that was replaced since then has none.
+// movedFrom returns the tracked path that an unedited file has left, or "".
 func (w *Worktree) movedFrom(name string) string {
-	origin := w.originOf(name, w.tracked)
+	origin := w.uneditedOriginOf(name, w.tracked)
 	if origin == "" || !isMissing(w.pathOf(origin)) {
 		return ""
 	}
-	if w.uneditedOriginOf(name, w.tracked) != "" {
-		return origin
-	}
-
-	// A new file can inherit the identity of a deleted one, so an edited file must also be older than the job.
-	predatesJob := birth.IsBefore(w.pathOf(name), w.beganAt.Add(-clockTick))
-	if predatesJob && commits.StaysTrackedIfEdited(origin, name) {
-		return origin
-	}
-	return ""
+	return origin
 }

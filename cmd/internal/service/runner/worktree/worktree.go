@@ -172,7 +172,7 @@ func (w *Worktree) checkSetUp(ctx context.Context) (err error) {
 		}
 	}
 
-	_, isNameTaken, err := w.lookUp(ctx, "show-ref", "--verify", "--quiet", "refs/heads/"+commits.UnfinishedFolder)
+	_, isNameTaken, err := w.lookUp(ctx, call{args: []string{"show-ref", "--verify", "--quiet", "refs/heads/" + commits.UnfinishedFolder}})
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (w *Worktree) checkSetUp(ctx context.Context) (err error) {
 			"run git branch -m "+commits.UnfinishedFolder+" "+commits.UnfinishedFolder+"-work")
 	}
 
-	signs, _, err := w.lookUp(ctx, "config", "--bool", "commit.gpgsign")
+	signs, _, err := w.lookUp(ctx, call{args: []string{"config", "--bool", "commit.gpgsign"}})
 	if err != nil {
 		return err
 	}
@@ -217,6 +217,9 @@ func (w *Worktree) Begin(ctx context.Context) error {
 		return err
 	}
 	if status.Filters, err = w.filtersOf(ctx, shown); err != nil {
+		return err
+	}
+	if status.Exceptions, err = w.exceptionsAmong(ctx, shown); err != nil {
 		return err
 	}
 
