@@ -10,12 +10,18 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
 )
 
 // closedWithMail leaves a closed session that has read one message, and deletes its folder.
 func (d desk) closedWithMail(name string) {
 	d.Helper()
-	folder := filepath.Join(d.Home, name)
+	d.closedWithMailIn(d.Home, name)
+}
+
+func (d desk) closedWithMailIn(parent, name string) {
+	d.Helper()
+	folder := filepath.Join(parent, name)
 	d.must(os.Mkdir(folder, 0o700))
 	w := d.claude(folder, name+".claude ")
 	d.send(name+".claude", "read letter")
@@ -122,21 +128,50 @@ func TestTheDaysBeginAgainIfAFolderWasBack(t *testing.T) {
 	d.expectRemovalIn(30)
 }
 
+// editClosed changes the record of a closed session, and returns it.
+func (d desk) editClosed(name string, edit func(*Record)) *Record {
+	d.Helper()
+	closed := d.Records.ClosedAs(name)
+	edit(closed)
+	d.must(d.Records.WithLock(d.Context(), func(context.Context) error { return d.Records.CloseSession(closed) }))
+	return closed
+}
+
+// Rules: SES-8.7, SES-8.8
+func TestADeletedFolderIsNoticedUnderAnotherHostName(t *testing.T) {
+	d := newDesk(t)
+	d.closedWithMail("app")
+	d.send("app.claude", "letter")
+	d.editClosed("app.claude", func(s *Record) { s.Machine += "-other" })
+	d.expectRemovalIn(30)
+
+	d.pass(1)
+	d.pass(30)
+	d.expectMessages("app.claude", 0)
+}
+
 // Rules: SES-8.8
 func TestASessionWhoseFolderIsOutOfSightLosesNothing(t *testing.T) {
-	for name, hide := range map[string]func(*Record){
-		"a disk that is not mounted": func(s *Record) { s.Mount = s.Folder },
-		"a container":                func(s *Record) { s.PIDNamespace = "pid:[1]" },
-		"another machine":            func(s *Record) { s.Machine += "-other" },
+	for name, c := range map[string]struct {
+		hide          func(*Record)
+		isOutsideHome bool
+	}{
+		"a disk that is not mounted":                {hide: func(s *Record) { s.Mount = s.Folder }},
+		"a container":                               {hide: func(s *Record) { s.PIDNamespace = "pid:[1]" }},
+		"a container with its own host name":        {hide: func(s *Record) { s.PIDNamespace, s.Machine = "pid:[1]", "3f2a9c" }},
+		"another machine":                           {hide: func(s *Record) { s.Machine += "-other" }, isOutsideHome: true},
+		"another machine's disk in the home folder": {hide: func(s *Record) { s.Machine, s.Mount = s.Machine+"-other", s.Folder }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t)
-			d.closedWithMail("app")
+			parent := d.Home
+			if c.isOutsideHome {
+				parent = git.Resolve(t.TempDir())
+			}
+			d.closedWithMailIn(parent, "app")
 			_, err := d.inbox.Subscribe(t.Context(), app.Subscribe{Name: "ci", Subscriber: "app.claude"})
 			d.must(err)
-			closed := d.Records.ClosedAs("app.claude")
-			hide(closed)
-			d.must(d.Records.WithLock(t.Context(), func(context.Context) error { return d.Records.CloseSession(closed) }))
+			closed := d.editClosed("app.claude", c.hide)
 
 			d.pass(40)
 			d.pass(40)

@@ -5,7 +5,9 @@ import "time"
 // FolderFacts describes the folder of a closed session, as this process sees it.
 type FolderFacts struct {
 	Missing bool // the system reports that the folder does not exist; false after any other error
-	Foreign bool // the session ran in another container or on another machine
+
+	InOtherContainer bool // the session ran in another PID namespace
+	HadOtherHostName bool // it ran on another machine, or this one has been renamed since
 
 	// MountThen is the mount point that the folder was on, or empty if an earlier release recorded
 	// the session. The other three fields describe the nearest ancestor folder that still exists:
@@ -13,14 +15,21 @@ type FolderFacts struct {
 	// anything.
 	MountThen, MountNow string
 	InHome, HasEntries  bool
+
+	MountOfRecords string // the mount point that the session's record is on
 }
 
-// Deleted reports whether the folder is known to be deleted, rather than on a disk that is not
-// mounted. In the latter case, the nearest existing ancestor is on another file system than the
-// folder was, and is usually empty (SES-8).
+// Deleted reports whether the folder is known to be deleted, rather than on another machine or on a
+// disk that is not mounted. In the latter case, the nearest existing ancestor is on another file
+// system than the folder was, and is usually empty (SES-8.8).
 func (f FolderFacts) Deleted() bool {
+	// Whoever sees the record sees such a folder too, so the host name, which a laptop changes with
+	// its network, is not needed.
+	isBesideRecords := f.InHome && f.MountNow == f.MountOfRecords
+	mayBeOnOtherMachine := f.HadOtherHostName && !isBesideRecords
+
 	switch {
-	case !f.Missing || f.Foreign:
+	case !f.Missing || f.InOtherContainer || mayBeOnOtherMachine:
 		return false
 	case f.MountThen == "":
 		return f.InHome && f.HasEntries

@@ -29,18 +29,21 @@ func (r *Reconciler) observeFolder(s *rules.Session, folder string) (facts rules
 	if !facts.Missing {
 		return facts
 	}
+
 	machine, _ := os.Hostname()
-	facts.Foreign = s.PIDNamespace != process.PIDNamespace() || s.Machine != "" && s.Machine != machine
+	facts.InOtherContainer = s.PIDNamespace != process.PIDNamespace()
+	facts.HadOtherHostName = s.Machine != "" && s.Machine != machine
 
 	above := folder
 	for isMissing(above) && above != filepath.Dir(above) {
 		above = filepath.Dir(above)
 	}
+	relative, err := filepath.Rel(git.Resolve(r.Home), above)
+	facts.InHome = err == nil && filepath.IsLocal(relative)
+	facts.HasEntries = hasEntries(above)
+
 	facts.MountThen, facts.MountNow = s.Mount, mountPoint(above)
-	if s.Mount == "" {
-		relative, err := filepath.Rel(git.Resolve(r.Home), above)
-		facts.InHome, facts.HasEntries = err == nil && filepath.IsLocal(relative), hasEntries(above)
-	}
+	facts.MountOfRecords = mountPoint(git.Resolve(r.Records.Folder()))
 	return facts
 }
 
