@@ -20,6 +20,7 @@ func opencode() Settings {
 	waiter := script{host: "opencode", text: opencodeWakeText, sums: []string{
 		"ba248d7d0efea57c3b7c3c62ee16c22aa1e6a561d17c5fb8dd1257f4ac145528",
 		"dc5702b7e0a89eed9647d02c8b096b371101f5a7e219e0031db0d153138da75c",
+		"41f34482427204fd8bbaa52625b95b105cfbee0a6d286ee664cd42cce931fbae",
 	}}
 
 	return Settings{

@@ -1,6 +1,6 @@
 // Written by "tundish init opencode --wake", which writes it again each time: a file that
 // was edited is kept beside it.
-// It waits for mail and sends it to the session on the screen, as a prompt of the user.
+// It waits for mail and sends it to the conversation on the screen, as a prompt of the user.
 import { spawn } from "node:child_process"
 
 const command = ["tundish"]
@@ -30,22 +30,33 @@ export default {
       child?.kill()
     })
 
-    // idle reports whether a prompt can be sent: on the home screen, and in a session
-    // whose turn has ended.
-    const idle = () => {
-      const { name, params } = route.current
-      if (name !== "session") return name === "home"
-      return (state.session.status(params.sessionID)?.type ?? "idle") === "idle"
+    // conversationOf resolves to the session itself, or to the one that started it if it is a
+    // subagent's. It asks the server, because the state of older versions has no parents.
+    const conversationOf = async (sessionID) => {
+      const { parentID } = (await client.session.get({ sessionID }, { throwOnError: true })).data
+      return parentID ? conversationOf(parentID) : sessionID
     }
+    const isBusy = (sessionID) => (state.session.status(sessionID)?.type ?? "idle") !== "idle"
     const create = async () => {
       const sessionID = (await client.session.create({}, { throwOnError: true })).data.id
       route.navigate("session", { sessionID })
       return sessionID
     }
-    // send keeps the agent and the model that the user chose. promptAsync would hide
+    // recipient waits until a prompt can be sent: on the home screen, and in a conversation
+    // whose turn has ended.
+    const recipient = async () => {
+      for (;;) {
+        const { name, params } = route.current
+        const sessionID = name === "session" ? await conversationOf(params.sessionID) : undefined
+        const isIdle = sessionID ? !isBusy(sessionID) : name === "home"
+        if (isIdle || over) return sessionID ?? create()
+        await pause(200)
+      }
+    }
+    // send keeps the agent and the model of the last prompt. promptAsync would hide
     // errors, and so lose mail.
     const send = async (text) => {
-      const sessionID = route.current.params?.sessionID ?? (await create())
+      const sessionID = await recipient()
       const { agent, model } = state.session.messages(sessionID).findLast((m) => m.role === "user") ?? {}
       const parts = [{ type: "text", text }]
       await client.session.prompt({ sessionID, agent, model, variant: model?.variant, parts }, { throwOnError: true })
@@ -55,7 +66,6 @@ export default {
         const text = await mail((started) => (child = started))
         if (text === "") await pause(30_000)
         for (let sent = text === ""; !sent && !over; ) {
-          while (!idle() && !over) await pause(200)
           sent = await send(text).then(() => true, () => pause(1000))
         }
       }
