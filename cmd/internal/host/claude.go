@@ -51,6 +51,8 @@ func ClaudeCode() Host {
 		classifyLine:       classifyClaudeLine,
 		watchConversations: watchClaudeConversations,
 		stateVariable:      claudeStateVariable,
+		// Otherwise claude -p stops a subagent ten minutes after the last turn, and exits with 0.
+		headlessDefaults: []string{"CLAUDE_CODE_PRINT_BG_WAIT_CEILING_MS=0"},
 	}
 }
 

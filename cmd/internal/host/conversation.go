@@ -46,6 +46,19 @@ type HeadlessRun struct {
 	Getenv func(string) string
 }
 
+// HeadlessDefaults returns the variables that the hosts need to finish a job, each as NAME=VALUE. It omits those to which
+// the user has given a value (WORK-2.2).
+func HeadlessDefaults(getenv func(string) string) (settings []string) {
+	for _, h := range All() {
+		for _, setting := range h.headlessDefaults {
+			if name, _, _ := strings.Cut(setting, "="); getenv(name) == "" {
+				settings = append(settings, setting)
+			}
+		}
+	}
+	return settings
+}
+
 // conversationFinder returns the ids of the conversations that a finished run may have had, given the first lines of
 // its outputs. An empty id stands for one that is not certain to be the run's.
 type conversationFinder func(firstLines []string) []string

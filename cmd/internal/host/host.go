@@ -64,6 +64,8 @@ type Host struct {
 	// watchConversations is called before a headless run. It is nil if the host's conversation cannot be found.
 	watchConversations func(HeadlessRun) conversationFinder
 	stateVariable      string // moves the folder that has those conversations
+	// headlessDefaults has the variables that a headless run needs to finish its job, each as NAME=VALUE.
+	headlessDefaults []string
 }
 
 // knownHost is an entry in the list of hosts.

@@ -183,7 +183,8 @@ func environment() []string {
 }
 
 func environmentOf(d app.Delivery) []string {
-	return append(environment(), fmt.Sprint("TUNDISH_ITEM=", d.ID), fmt.Sprint("TUNDISH_ATTEMPT=", d.Attempt))
+	ofJob := []string{fmt.Sprint("TUNDISH_ITEM=", d.ID), fmt.Sprint("TUNDISH_ATTEMPT=", d.Attempt)}
+	return slices.Concat(environment(), host.HeadlessDefaults(os.Getenv), ofJob)
 }
 
 func newStartError(program string, cause error) error {
