@@ -190,8 +190,7 @@ func (r *runner) noteStart(d app.Delivery) {
 // fail returns the result of a failed attempt. It ends the run if the program seems broken.
 func (r *runner) fail(ctx context.Context, d app.Delivery, result programResult) error {
 	if r.tries.GivesUp() && !r.KeepsGoing {
-		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
-			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
+		r.end(r.newGivingUpError(result))
 	}
 
 	failure := errors.New(result.describe())
@@ -199,6 +198,16 @@ func (r *runner) fail(ctx context.Context, d app.Delivery, result programResult)
 		failure = app.Park(failure)
 	}
 	return r.announceLater(failure, func(isStored bool) { r.announceFailure(ctx, d, result, isStored) })
+}
+
+// newGivingUpError says how to go on. A new start alone would skip the jobs that have died in this run (WORK-4.2).
+func (r *runner) newGivingUpError(last programResult) error {
+	remedy := "fix the cause"
+	if r.deaths.count > 0 {
+		remedy += ", run " + r.CommandLine("unpark", "--all", "--subscription", r.Subscription) + ","
+	}
+	return fmt.Errorf("gave up after %d jobs in a row had failed (%s); %s and start tundish work again, or add --keep-going",
+		r.tries.Failures, humanize.OneLine(last.describe(), causeBytes), remedy)
 }
 
 // announcePause prints that the runner pauses. Only the first pause in a row is worth a notification.
