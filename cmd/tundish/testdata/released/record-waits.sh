@@ -1,6 +1,6 @@
 #!/bin/sh
 # Records a database with an item that is too slow for hooks, and a prompt that waits for the end of an agent's turn,
-# for upgrade_waits_test.go. Releases store both from 0.11.0 on.
+# for upgrade_waits_test.go. Releases store both from 0.11.0 on, and when the wait began from 0.12.0 on.
 #
 # It needs Linux, bubblewrap and Python. Build the release from its commit, and run in this folder:
 #
@@ -23,7 +23,9 @@ echo '{"id":"ses_1","directory":"/srv/ann"}' >opencode/session/ses_1
 echo '{"ses_1":{"type":"busy"}}' >opencode/session/status
 python3 -um http.server --bind 127.0.0.1 --directory opencode 4096 >server.log &
 until [ -s server.log ]; do sleep 1; done
-t outbox accept chat ses_1 'and then deploy'
+two_hours_earlier() { tundish --config /srv/config.yml --db "$HOME/mail.db" --now 1799992800 "$@"; }
+two_hours_earlier outbox accept chat ses_1 'and then deploy'
+two_hours_earlier outbox run --once
 t outbox run --once
 t outbox list
 
