@@ -9,10 +9,24 @@ import (
 
 // BusyReason is the Reason of a pending entry whose session was in a turn when a worker last asked. The
 // entry's NextAttemptAt is the time of that answer, so the entry stays due (OUT-23.3).
+//
+// The sentence is stored state, which every release compares byte for byte. Never reword it.
 const BusyReason = "the agent has not finished its turn"
 
 // longTurnNote is the LastError of a marked entry that has waited longTurnTime (OUT-23.7).
+//
+// The sentence is stored state, which every release compares byte for byte. Never reword it.
 const longTurnNote = "the agent's turn has lasted at least an hour"
+
+// waitIDPrefix begins the client's message id of a WaitRecord. No client's id can contain a tab.
+//
+// It is stored state: with another prefix, a worker would not find the waits that others have recorded.
+const waitIDPrefix = "\tturn "
+
+// waitDigestFormat is the digest of a WaitRecord, which names the send that came before the wait.
+//
+// It is stored state: with another format, workers of two releases would keep restarting each other's waits.
+const waitDigestFormat = "after attempt %d"
 
 // longTurnTime is how long an entry waits for one turn to end before that needs the user.
 const longTurnTime = time.Hour
@@ -45,8 +59,8 @@ func MarkBusy(e outbox.Entry, now time.Time) outbox.Entry {
 // meanings, so this is a dedupe record under an id that no client can use (decision 33).
 func WaitRecord(e outbox.Entry, now time.Time) outbox.Dedupe {
 	return outbox.Dedupe{
-		Lane: e.Lane(), ClientMessageID: "\tturn " + e.ID, EntryID: e.ID,
-		Digest: fmt.Sprintf("after attempt %d", e.AttemptNo), AcceptedAt: now,
+		Lane: e.Lane(), ClientMessageID: waitIDPrefix + e.ID, EntryID: e.ID,
+		Digest: fmt.Sprintf(waitDigestFormat, e.AttemptNo), AcceptedAt: now,
 	}
 }
 

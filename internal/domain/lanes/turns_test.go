@@ -8,6 +8,26 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
+// Databases hold these strings, and workers of different releases compare them.
+// Rules: STO-6.7
+func TestStoredStringsOfAWaitNeverChange(t *testing.T) {
+	began := time.Unix(1_000_000, 0)
+	entry := outbox.Entry{ID: "ob_1", Status: outbox.StatusPending, AttemptNo: 2}
+	marked := MarkBusySince(entry, began, began.Add(time.Hour))
+	record := WaitRecord(entry, began)
+
+	for _, stored := range []struct{ got, want string }{
+		{marked.Reason, "the agent has not finished its turn"},
+		{marked.LastError, "the agent's turn has lasted at least an hour"},
+		{record.ClientMessageID, "\tturn ob_1"},
+		{record.Digest, "after attempt 2"},
+	} {
+		if stored.got != stored.want {
+			t.Errorf("a wait is stored as %q, but releases have stored %q", stored.got, stored.want)
+		}
+	}
+}
+
 // Rules: OUT-23.3
 func TestMarkIsRenewedBeforeItLapses(t *testing.T) {
 	type verdict struct{ needsMark, awaitsTurn bool }
