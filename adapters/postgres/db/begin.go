@@ -98,14 +98,14 @@ func (db *DB) prepareSchema(ctx context.Context, op string, cause error) error {
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	asksForTimeline, fast := !db.timeline.hidden.Load() && p.Writes, db.canOpenFast.Load()
-	var couldLookUp bool
+	var hadLookupFunctions bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
 		plain = p.Plain != "" && !conn.wasIdle && !conn.distant()
 		if plain {
 			return db.plainOpeningSQL(p), nil
 		}
 		sql := db.openingSQL(ctx, p, fast)
-		couldLookUp = db.canLookUp.Load()
+		hadLookupFunctions = db.hasLookupFunctions.Load()
 		var ahead []Question
 		if p.Ahead != nil {
 			ahead = p.Ahead()
@@ -120,7 +120,7 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 	}
 	if err != nil {
 		db.rollbackAndRelease(conn)
-		usedOptionalFunctions := fast || couldLookUp
+		usedOptionalFunctions := fast || hadLookupFunctions
 		if usedOptionalFunctions && db.optionalFunctionsAreGone(err) || asksForTimeline && db.checkWasRefused(ctx, err) {
 			return nil, false, errCheckAgain
 		}
@@ -138,14 +138,14 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 // query.
 const openingStatements = 3
 
-// These are the columns of an opening's row. That of plainOpeningSQL ends with canLookUpColumn.
+// These are the columns of an opening's row. That of plainOpeningSQL ends with hasLookupFunctionsColumn.
 const (
 	timeColumn = iota
 	waitedLongColumn
 	versionColumn
 	runColumn
 	synchronousColumn
-	canLookUpColumn
+	hasLookupFunctionsColumn
 	recordedColumn // this and the rest come from checkSQL, and are usually absent
 	renewColumn
 	canOpenFastColumn
@@ -166,11 +166,11 @@ func (db *DB) openingSQL(ctx context.Context, p Purpose, fast bool) string {
 	}
 	arguments := fmt.Sprintf("%s, %d, %d, %s, %s",
 		Quote(db.Quoted()+", pg_temp"), idle.Milliseconds(), wait.Milliseconds(), db.lockName(p.Shared), db.lockName(p.Lock))
-	return begin + "; SELECT *, " + db.canLookUpSQL() + db.checkSQL(p) + " FROM " + db.openingCall(arguments, fast) + "; " + p.Facts
+	return begin + "; SELECT *, " + db.hasLookupFunctionsSQL() + db.checkSQL(p) + " FROM " + db.openingCall(arguments, fast) + "; " + p.Facts
 }
 
-func (db *DB) canLookUpSQL() string {
-	return unversioned.CanLookUp(Quote(db.Quoted()), db.canLookUp.Load())
+func (db *DB) hasLookupFunctionsSQL() string {
+	return unversioned.HasLookupFunctions(Quote(db.Quoted()), db.hasLookupFunctions.Load())
 }
 
 // openingCall returns a call of opening_2 for a FROM clause. Unless fast is true, it gets the same
@@ -189,7 +189,7 @@ func (db *DB) optionalFunctionsAreGone(err error) bool {
 	gone := isMissingObject(err) || hasCode(err, "42501")
 	if gone {
 		db.canOpenFast.Store(false)
-		db.canLookUp.Store(false)
+		db.hasLookupFunctions.Store(false)
 	}
 	return gone
 }
@@ -199,7 +199,7 @@ func (db *DB) optionalFunctionsAreGone(err error) bool {
 // statements once, and most hooks run only this one transaction.
 func (db *DB) plainOpeningSQL(p Purpose) string {
 	return fmt.Sprintf("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path TO %s, pg_temp; %s; SELECT %s, 0, version, %s, NULL, %s FROM %[1]s.tundish; %[6]s",
-		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, timeline.Run(db.Quoted()), db.canLookUpSQL(), p.Plain)
+		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, timeline.Run(db.Quoted()), db.hasLookupFunctionsSQL(), p.Plain)
 }
 
 // serverTime is the SQL for the server's current time in Unix microseconds. Unlike now(), it
@@ -258,11 +258,11 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 	row := opening[0]
 	t.begun = row.Int(timeColumn)
 	t.db.setClock(t.begun)
-	t.db.canLookUp.Store(row.isTrue(canLookUpColumn))
+	t.db.hasLookupFunctions.Store(row.isTrue(hasLookupFunctionsColumn))
 	t.runOffer = private.New(timeline.Opening{
 		Run:                timeline.RunID(row.Text(runColumn)),
 		HasLines:           row.Int(versionColumn) >= linesVersion,
-		HasLookupFunctions: row.isTrue(canLookUpColumn),
+		HasLookupFunctions: row.isTrue(hasLookupFunctionsColumn),
 	})
 
 	err := t.db.verifyVersion(row.Int(versionColumn))

@@ -30,22 +30,22 @@ import (
 // DB is one schema of a database. It is safe for concurrent use.
 type DB struct {
 	privateOffer
-	location        *location
-	migrations      []string
-	clock           *ports.ServerClock
-	version         atomic.Int64 // of the schema, as it was last seen
-	trips           atomic.Int64 // round trips so far
-	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
-	wasSurveyed     atomic.Bool  // warnIfUnprepared has had its answer
-	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
-	canLookUp       atomic.Bool  // the last transaction could call the functions with unversioned.LookupSuffix
-	canOpenFast     atomic.Bool  // the optional SQL functions for openings and readers can be called
-	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
-	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
-	recentCalls     atomic.Int32 // the sharing.History of one-shot transactions
-	timeline        timelineCheck
-	writers         *gate // has a slot for each open write transaction
-	connections     *gate // has a slot for each connection in use
+	location           *location
+	migrations         []string
+	clock              *ports.ServerClock
+	version            atomic.Int64 // of the schema, as it was last seen
+	trips              atomic.Int64 // round trips so far
+	distant            atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
+	wasSurveyed        atomic.Bool  // warnIfUnprepared has had its answer
+	behindPooler       atomic.Bool  // a connection pooler was detected, so no statements are prepared
+	hasLookupFunctions atomic.Bool  // the last transaction could call the functions with unversioned.LookupSuffix
+	canOpenFast        atomic.Bool  // the optional SQL functions for openings and readers can be called
+	canSendOneShots    atomic.Bool  // so can the functions of one-shot transactions
+	lastOpening        atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
+	recentCalls        atomic.Int32 // the sharing.History of one-shot transactions
+	timeline           timelineCheck
+	writers            *gate // has a slot for each open write transaction
+	connections        *gate // has a slot for each connection in use
 
 	writerIdleTimeout time.Duration // the constant of that name, except in tests
 
@@ -70,7 +70,7 @@ func Open(text string, migrations []string) (*DB, error) {
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
 	db.privateOffer = private.New(backdoor.DB{
-		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, HasLookupFunctions: db.canLookUp.Load,
+		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, HasLookupFunctions: db.hasLookupFunctions.Load,
 		WriterIdleTimeout: &db.writerIdleTimeout,
 		Poll:              db.poll, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
 	})

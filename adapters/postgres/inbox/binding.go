@@ -30,8 +30,8 @@ func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 // BoundByBoth implements [storage.BindingPairReader], in at most one round trip.
 func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, error) {
 	r.facts.lastLookup = &Lookup{all: true, subscriber: second, firstSubscriber: first}
-	ofFirst := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}, functions: r.facts.lookupFunctions}
-	ofSecond := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, functions: r.facts.lookupFunctions, earlier: ofFirst}
+	ofFirst := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}, functions: r.facts.functions}
+	ofSecond := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, functions: r.facts.functions, earlier: ofFirst}
 
 	cached := r.facts.prefetched
 	havePair := cached != nil && cached.earlier != nil && !r.tx.Changed()

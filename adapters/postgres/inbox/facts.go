@@ -34,7 +34,7 @@ type facts struct {
 	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
 	hasFunctions bool // the functions of package unversioned are known to exist
 
-	lookupFunctions lookupFunctions
+	functions optionalFunctions
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last

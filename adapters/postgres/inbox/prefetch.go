@@ -46,18 +46,18 @@ type Lookup struct {
 	firstSubscriber          string // the first subscriber of BoundByBoth, or ""
 }
 
-// lookupFunctions says which optional successors of the schema's functions a transaction can call.
-type lookupFunctions struct {
-	forAll     bool // those with [unversioned.LookupSuffix]
-	forReaders bool // those with [unversioned.ReadSuffix]; never set for a writer
+// optionalFunctions says which optional successors of the schema's functions a transaction can call.
+type optionalFunctions struct {
+	hasLookupFunctions bool // those with [unversioned.LookupSuffix]
+	hasReadFunctions   bool // those with [unversioned.ReadSuffix]; never set for a writer
 }
 
 // suffixFor returns the suffix of the best functions for a lookup.
-func (f lookupFunctions) suffixFor(lookup Lookup) string {
+func (f optionalFunctions) suffixFor(lookup Lookup) string {
 	switch {
-	case f.forReaders && !lookup.all:
+	case f.hasReadFunctions && !lookup.all:
 		return unversioned.ReadSuffix
-	case f.forAll:
+	case f.hasLookupFunctions:
 		return unversioned.LookupSuffix
 	}
 	return ""
@@ -75,7 +75,7 @@ type prefetchedBindings struct {
 	pauses map[string]inbox.State          // see [Reader.knownPauses]
 
 	earlier   *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
-	functions lookupFunctions
+	functions optionalFunctions
 }
 
 // leaseOwnerQueries returns the queries that fill b with the binding of the subscriber that holds a
@@ -169,7 +169,7 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	if known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}
-	b := &prefetchedBindings{lookup: lookup, functions: r.facts.lookupFunctions}
+	b := &prefetchedBindings{lookup: lookup, functions: r.facts.functions}
 	withItems := r.facts.loadedItem == 0 // a transaction that has loaded an item is not a pull
 	queries := b.queries(withItems)
 	if r.tx.Plain() {
@@ -212,7 +212,7 @@ func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 	}
 	var ack inbox.Ack
 	w.facts.loadedItem, w.facts.loadedItemAcks = id, nil
-	b := &prefetchedBindings{functions: w.facts.lookupFunctions}
+	b := &prefetchedBindings{functions: w.facts.functions}
 	err = w.tx.Ask(append(b.leaseOwnerQueries(id),
 		db.Question{SQL: "SELECT " + itemColumns + " FROM one_item($1)", Args: []any{id}, Dest: itemDest(&item), Next: func() { found = true }},
 		db.Question{SQL: "SELECT * FROM acks_of($1)", Args: []any{id}, Dest: ackDest(&ack), Next: func() { w.facts.loadedItemAcks = append(w.facts.loadedItemAcks, ack) }},
@@ -315,7 +315,7 @@ type openingPrefetch struct {
 	names    *subscriptionNames
 	limits   map[string]inbox.State
 
-	functions lookupFunctions // as earlier transactions have found them
+	functions optionalFunctions // as earlier transactions have found them
 }
 
 // writerQueries returns the extra queries for the first round trip of a write
@@ -356,7 +356,7 @@ func (p *openingPrefetch) reader(t *db.Tx) Reader {
 	// left over from a failed attempt to begin.
 	if t.Facts() != nil && !t.Plain() {
 		r.facts.prefetched, r.names, r.facts.limits = p.bindings, p.names, p.limits
-		r.facts.lookupFunctions.forReaders = p.functions.forReaders
+		r.facts.functions.hasReadFunctions = p.functions.hasReadFunctions
 	}
 	return r
 }

@@ -7,10 +7,10 @@ package unversioned
 // index that begins with the queue fits "queue = ANY(ARRAY[X]) ORDER BY queue, id".
 const LookupSuffix = "_3"
 
-// CanLookUp returns an expression for whether the functions with [LookupSuffix] exist, and the current role may call
-// them. Each transaction asks, because a restore can remove them. They come and go together, so the expression
-// checks only one if they were usable before.
-func CanLookUp(schema string, wereUsable bool) string {
+// HasLookupFunctions returns an expression for whether the functions with [LookupSuffix] exist, and the current role
+// may call them. Each transaction asks, because a restore can remove them. They come and go together, so the
+// expression checks only one if they were usable before.
+func HasLookupFunctions(schema string, wereUsable bool) string {
 	if wereUsable {
 		return objectsOf(forLookups)[0].isCallable(schema)
 	}
