@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -40,6 +41,43 @@ func TestOptionalFunctionsOfAReleaseStayForItsPrograms(t *testing.T) {
 	if today := p.server.Query(t, functions); today != released {
 		t.Errorf("the functions were %s, and are %s", released, today)
 	}
+}
+
+// A routine that names a table's row type depends on that table. The dump of an earlier release does not know of
+// the routine, so pg_restore --clean cannot drop the table, and adds the dump's rows to those that are there.
+// Rules: PG-16.6
+func TestNewRoutinesDependOnNoTable(t *testing.T) {
+	short.Skip(t)
+	released := direct(t).(place)
+	released.loadReleased(t, "0.12.0")
+	today := direct(t).(place)
+	today.prepare(t)
+	newClient(t, today.address).mustSetOrder(t, true)
+
+	allowed := released.routinesThatDependOnTables(t)
+	if !slices.Contains(allowed, "prefetch_items_3") {
+		t.Fatalf("the query misses prefetch_items_3, which returns SETOF item: it finds only %q", allowed)
+	}
+
+	if added := without(today.routinesThatDependOnTables(t), allowed); len(added) > 0 {
+		t.Errorf("%q name a table or its row type; declare the columns instead, as bindings_3 does", added)
+	}
+}
+
+// routinesThatDependOnTables returns the routines that keep a table from being dropped: through its row type, an
+// array or a composite type of that, or a body in standard SQL.
+func (p place) routinesThatDependOnTables(t *testing.T) []string {
+	t.Helper()
+	return strings.Split(p.server.Query(t, `
+WITH RECURSIVE dependent (classid, objid) AS (
+  SELECT 'pg_class'::regclass::oid, oid FROM pg_class WHERE relkind = 'r' AND relnamespace = $1::text::regnamespace
+  UNION
+  SELECT next.* FROM dependent JOIN pg_depend AS d ON (d.refclassid, d.refobjid) = (dependent.classid, dependent.objid),
+    LATERAL (SELECT d.classid, d.objid
+      UNION ALL SELECT 'pg_type'::regclass, reltype FROM pg_class WHERE d.classid = 'pg_class'::regclass AND oid = d.objid) AS next
+)
+SELECT string_agg(proname, ',' ORDER BY proname)
+FROM dependent JOIN pg_proc ON classid = 'pg_proc'::regclass AND objid = pg_proc.oid`, p.schema), ",")
 }
 
 // A schema keeps the functions that it has, so an edited body would reach only new schemas.
