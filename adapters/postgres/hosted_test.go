@@ -39,6 +39,7 @@ func TestHostedAddressesWorkOrGiveAClearError(t *testing.T) {
 	}{
 		{address: behind + "&keepalives=1&gssencmode=disable&ssl_min_protocol_version=TLSv1.3&pgbouncer=true&supa=base-pooler.x"},
 		{address: behind + "&pool_max_conns=4&default_query_exec_mode=simple_protocol&statement_cache_capacity=0"},
+		{address: behind + "&timezone=UTC&statement_timeout=1&lock_timeout=1&idle_in_transaction_session_timeout=1"},
 		{near + "&options=-c%20default_transaction_read_only%3Don", domain.ReadOnly, "read-only"},
 		{near + "&options=-c%20x%3Dy", domain.Invalid, "remove options"},
 		{behind + "&options=-c%20x%3Dy", domain.Invalid, "remove options"},

@@ -34,6 +34,31 @@ func TestParametersAreDecodedAsByLibpq(t *testing.T) {
 	}
 }
 
+// Rules: PG-13.1, PG-13.6
+func TestSettingsOfAServicesOwnSessionsAreDropped(t *testing.T) {
+	const server = "postgres://localhost/app?"
+	for _, parameter := range []string{
+		"timezone=UTC", "TimeZone=Europe/Berlin", "Timezone=America%2FNew_York", "statement_timeout=30000", "lock_timeout=5s",
+		"transaction_timeout=1min", "idle_in_transaction_session_timeout=1min", "idle_session_timeout=1h",
+	} {
+		at, err := parseAddress(server + parameter + "&schema=team")
+		if err != nil {
+			t.Errorf("%s: %v", parameter, err)
+			continue
+		}
+		name, _, _ := strings.Cut(parameter, "=")
+		if _, isSent := at.config.RuntimeParams[name]; isSent || at.schema != "team" {
+			t.Errorf("%s gives the settings %v and the schema %q", parameter, at.config.RuntimeParams, at.schema)
+		}
+	}
+
+	for _, name := range []string{"search_path", "Schema", "schmea", "statement_timeouts", "role"} {
+		if _, err := parseAddress(server + "timezone=UTC&" + name + "=team"); err == nil || !strings.Contains(err.Error(), `"`+name+`"`) {
+			t.Errorf("want an error that names %s, got %v", name, err)
+		}
+	}
+}
+
 func FuzzParameters(f *testing.F) {
 	f.Add("options=-c%20a%3Db+c;d&sslmode=require&keepalives")
 	f.Fuzz(func(t *testing.T, raw string) {
