@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -68,6 +69,11 @@ func TestPublishInATransactionCountsOnlyIfItCommits(t *testing.T) {
 
 	_, err = open(t, filepath.Join(t.TempDir(), "t.db")).PublishTx(ctx, long, message("q", "1"))
 	equal(t, "in a file", domain.CodeOf(err), domain.Unsupported)
+	for _, remedy := range []string{"on PostgreSQL, set Options.Database", "in SQLite, set Options.AppDB"} {
+		if !strings.Contains(err.Error(), remedy) {
+			t.Errorf("the error lacks %q: %v", remedy, err)
+		}
+	}
 }
 
 // Rules: LIB-8.1, LIB-11.2
