@@ -15,7 +15,6 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/relay"
-	"github.com/tundish-go/tundish/internal/sqlite"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -110,7 +109,5 @@ func (o opener) openStore(ctx context.Context, database string, settings config.
 	if address.Is(database) {
 		return o.openServer(database, settings)
 	}
-	return sqlite.Open(ctx, database, sqlite.Options{
-		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: o.warn,
-	})
+	return o.openFile(ctx, database, settings, expressions)
 }

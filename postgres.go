@@ -15,6 +15,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
+const linksPostgreSQL = true //nolint:unused // sqlite_off.go uses it
+
 // openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
 // password is used only for the configured database, and is read again when the configuration file
 // changes.

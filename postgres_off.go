@@ -11,11 +11,17 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// openServer refuses every server (LIB-14). The error omits the address, which may have a password.
+const linksPostgreSQL = false
+
+// openServer refuses every server (LIB-14.1). The error omits the address, which may have a password.
 func (opener) openServer(string, config.Config) (storage.Store, error) {
+	remedy := "build it without that tag"
+	if linksSQLite {
+		remedy += ", or set Options.Database to the path of a file"
+	}
 	return nil, &domain.Error{
 		Code: domain.Unsupported, Text: "the inbox is on a PostgreSQL server, but this program was built with the tag tundish_nopostgres",
-		Remedy: "build it without that tag, or set Options.Database to the path of a file",
+		Remedy: remedy,
 	}
 }
 

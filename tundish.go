@@ -64,7 +64,8 @@
 // tag tundish_wasm. If your program already uses one of them, build so that tundish uses the same.
 //
 // The tag tundish_nopostgres leaves out the PostgreSQL store and [Inbox.PublishTx], which are more
-// than half of the package's size.
+// than half of the package's size. The tag tundish_nosqlite leaves out the SQLite store and its driver,
+// for a service whose inbox is on PostgreSQL. [Open] returns an error for a store that was left out.
 package tundish
 
 import (

@@ -12,8 +12,10 @@ import (
 
 // Open returns a private inbox in a temporary file, and closes it when the test ends. It does not
 // read the user's configuration, so the test cannot reach the user's database or routes. Warnings go
-// to the test's output. Fields that are set in o take precedence, and a test of PublishSQLTx sets
-// AppDB (LIB-9).
+// to the test's output. Fields that are set in o take precedence (LIB-9).
+//
+// To test a publish in an SQLite transaction, set AppDB. For one in a PostgreSQL transaction, set Database to that
+// server's URL, with a new schema for each test. With the build tag tundish_nosqlite, every test must do that.
 //
 // Tests can share an AppDB. Unless you set Database, the inbox warns of no other inbox's messages there,
 // and deletes its own when the test ends. For that, close AppDB with tb.Cleanup rather than with defer.

@@ -1,0 +1,19 @@
+//go:build !tundish_nosqlite
+
+package tundish
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+const linksSQLite = true //nolint:unused // postgres_off.go uses it
+
+// openFile opens an SQLite store.
+func (o opener) openFile(ctx context.Context, path string, settings config.Config, expressions ports.Expressions) (storage.Store, error) {
+	return sqlite.Open(ctx, path, sqlite.Options{Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: o.warn})
+}
