@@ -107,7 +107,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	}
 
 	if !v.confirmsAbsence(key, state, begun) {
-		return outbox.VerdictInconclusive, fmt.Errorf("%w, and will be checked once more", reason)
+		return outbox.VerdictInconclusive, &evidence.FirstMissError{Reason: reason, Gap: gapAfter(state)}
 	}
 	if !target.version2 && !restored { // a failover or a restore may have lost the record of a later send
 		if other, _ := v.client.findMessageOfEntry(ctx, entry.SessionID, entry.ID); other == stored {
@@ -117,14 +117,18 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	return outbox.VerdictAbsent, nil
 }
 
+// gapAfter returns how long after a miss another one proves that the message is absent.
+func gapAfter(state messageState) time.Duration {
+	if state == textless {
+		return textlessGap
+	}
+	return outbox.AbsentGap
+}
+
 // confirmsAbsence reports whether a check that began at begun has missed the message in the same
 // way as an earlier one, and long enough after it. If there is no such earlier miss, it records
 // this one as the first.
 func (v *Verifier) confirmsAbsence(key sendKey, state messageState, begun time.Time) bool {
-	gap := outbox.AbsentGap
-	if state == textless {
-		gap = textlessGap
-	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	before, ok := v.firstMisses[key]
@@ -133,7 +137,7 @@ func (v *Verifier) confirmsAbsence(key sendKey, state messageState, begun time.T
 		v.evictOldestMiss()
 		v.firstMisses[key] = miss{v.now(), state}
 		return false
-	case begun.Sub(before.at) < gap:
+	case begun.Sub(before.at) < gapAfter(state):
 		return false
 	}
 	delete(v.firstMisses, key)

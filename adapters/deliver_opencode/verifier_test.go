@@ -1,6 +1,7 @@
 package deliveropencode
 
 import (
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"sync"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
 )
 
 // judge is a verifier whose clock the test moves.
@@ -72,6 +74,18 @@ func TestAbsentNeedsTwoChecksWithAGap(t *testing.T) {
 	j.after(time.Millisecond, anEntry(), isNot)
 	j.after(0, anEntry(), unclear) // the first answer was not stored, so it is asked for again
 	j.after(outbox.AbsentGap, anEntry(), isNot)
+}
+
+// The worker needs the gap to make both checks in one try.
+// Rules: OUT-14.9, OUT-15.13
+func TestAFirstMissSaysWhenToCheckAgain(t *testing.T) {
+	j := newJudge(t)
+	j.peer.message = []page{missing()}
+
+	_, err := j.Verify(t.Context(), anEntry())
+	if miss, ok := errors.AsType[*evidence.FirstMissError](err); !ok || miss.Gap != outbox.AbsentGap {
+		t.Errorf("the error is %#v", err)
+	}
 }
 
 // The gap lies between the end of the first look and the begin of the second.

@@ -1,66 +1,75 @@
 package outbox
 
-import "github.com/tundish-go/tundish/internal/domain/outage"
+import (
+	"maps"
+	"slices"
 
-// recordContact lets record note a contact with a workspace's receiver. The worker's next upkeep (see startUpkeep)
-// carries out the recovery that results.
-func (s *Service) recordContact(workspace string, record func(*outage.Receiver) outage.Recovery) {
-	s.mu.Lock()
+	"github.com/tundish-go/tundish/internal/domain/outage"
+)
+
+// receiverOf returns what is known of a workspace's receiver. The caller holds s.mu.
+func (s *Service) receiverOf(workspace string) *outage.Receiver {
 	if s.receivers[workspace] == nil {
-		s.receivers[workspace] = outage.NewReceiver()
+		s.receivers[workspace] = &outage.Receiver{}
 	}
-	recovery := record(s.receivers[workspace])
-	s.mu.Unlock()
+	return s.receivers[workspace]
+}
 
-	if !recovery.IsEmpty() {
-		s.queueRecovery(workspace, recovery)
+// recordAnswer notes a delivery or a clear verdict. The worker's next upkeep carries out the review that may result.
+func (s *Service) recordAnswer(workspace string) {
+	now := s.clock.Elapsed()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.receiverOf(workspace).Answered(now) {
+		s.reviews[workspace] = true
 	}
 }
 
-// causeFor returns what a recovery means for one entry (OUT-14.11).
-func (s *Service) causeFor(e Entry, recovery outage.Recovery) outage.Recovery {
+// recordQuery is recordAnswer for the ledger, which must report its failures too.
+func (s *Service) recordQuery(workspace string, isAnswered bool) {
+	now := s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.receivers[e.WorkspaceID].CauseFor(e.ID, recovery)
-}
-
-// skippedRepeats returns by how many tries a recovery shortens an entry's new round (OUT-14.9). A verifier gets all of
-// them, because it sends nothing.
-func (s *Service) skippedRepeats(route Route, e Entry, cause outage.Recovery) int {
-	if !s.policyFor(route).Idempotent {
-		return 0
+	if s.receiverOf(workspace).Queried(isAnswered, now) {
+		s.reviews[workspace] = true
 	}
-
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.receivers[e.WorkspaceID].SkippedRepeats(e.ID, cause, s.config.MaxVerifyAttempts)
 }
 
-// recordRestart notes that a recovery has restarted the verification of an entry.
-func (s *Service) recordRestart(e Entry, cause outage.Recovery) {
+// recordGiveUp notes that an entry of the workspace has gone to error with an unknown outcome.
+func (s *Service) recordGiveUp(workspace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.receivers[e.WorkspaceID].Restarted(e.ID, cause)
+	s.receiverOf(workspace).GaveUp()
 }
 
-// recordStaleCheck notes that a stale entry was checked. If that has failed, it earns the entry no further check.
-func (s *Service) recordStaleCheck(e Entry) { s.recordRestart(e, outage.Recovery{}) }
-
-// queueRecovery leaves a recovery to the next upkeep.
-func (s *Service) queueRecovery(workspace string, recovery outage.Recovery) {
+// beginPause notes that a given-up entry has got its try (OUT-14.8).
+func (s *Service) beginPause(e Entry) {
+	age, now := s.now().Sub(e.AcceptedAt), s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.recoveries == nil {
-		s.recoveries = map[string]outage.Recovery{}
-	}
-	s.recoveries[workspace] = s.recoveries[workspace].Plus(recovery)
+	s.receiverOf(e.WorkspaceID).Tried(e.ID, age, now)
 }
 
-// takeRecoveries removes the queued recoveries, and returns them by workspace.
-func (s *Service) takeRecoveries() map[string]outage.Recovery {
+// isInPause reports whether a given-up entry must still wait for its next try.
+func (s *Service) isInPause(e Entry) bool {
+	now := s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	recoveries := s.recoveries
-	s.recoveries = nil
-	return recoveries
+	return s.receiverOf(e.WorkspaceID).IsInPause(e.ID, now)
+}
+
+// queueReview leaves the review of a workspace to the next upkeep.
+func (s *Service) queueReview(workspace string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reviews[workspace] = true
+}
+
+// takeReviews empties the queue of reviews, and returns their workspaces.
+func (s *Service) takeReviews() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	workspaces := slices.Collect(maps.Keys(s.reviews))
+	clear(s.reviews)
+	return workspaces
 }

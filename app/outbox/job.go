@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/outage"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
 	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
@@ -52,8 +52,9 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 		text = redact.Text(err.Error())
 	}
 
-	now := j.s.now()
-	j.s.recordContact(j.lane.Workspace, func(r *outage.Receiver) outage.Recovery { return r.Sent(j.entry, outcome, now) })
+	if outcome == outbox.Delivered {
+		j.s.recordAnswer(j.lane.Workspace)
+	}
 
 	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
 		return outbox.Settled{
@@ -164,7 +165,7 @@ func (j *job) verify(ctx context.Context) eventResult {
 	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.priorSendRunning, Moved: j.receiverChanged}
 	if !verified.NoVerifier {
 		var err error
-		verified.Verdict, err = j.callVerifier(ctx)
+		verified.Verdict, err = j.awaitVerdict(ctx)
 		if err != nil {
 			verified.Err = redact.Text(err.Error())
 		}
@@ -177,6 +178,20 @@ func (j *job) verify(ctx context.Context) eventResult {
 		verified.Ledger = ledger
 		return verified
 	})
+}
+
+// awaitVerdict is callVerifier, but does not let an entry be given up between the two checks that prove its absence.
+// Otherwise the one verification of a try could never find it absent (OUT-14.9).
+func (j *job) awaitVerdict(ctx context.Context) (Verdict, error) {
+	verdict, err := j.callVerifier(ctx)
+	miss, isFirstMiss := errors.AsType[*evidence.FirstMissError](err)
+	isLastVerification := j.entry.VerifyAttempts >= j.s.config.MaxVerifyAttempts-1
+	if !isFirstMiss || !isLastVerification {
+		return verdict, err
+	}
+
+	j.sleep(ctx, miss.Gap)
+	return j.callVerifier(ctx)
 }
 
 // callVerifier returns the verdict of the route's verifier. The error explains an inconclusive
@@ -204,10 +219,8 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 		verdict, err = response.verdict, response.err
 	}
 
-	if !j.receiverChanged { // a new receiver cannot verify the old one's send, so a contact with it would restart this verification forever
-		isConclusive := err == nil && verdict != VerdictInconclusive
-		now := j.s.now()
-		j.s.recordContact(j.lane.Workspace, func(r *outage.Receiver) outage.Recovery { return r.Verified(j.entry, isConclusive, now) })
+	if err == nil && verdict != VerdictInconclusive {
+		j.s.recordAnswer(j.lane.Workspace)
 	}
 	return verdict, err
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
@@ -23,8 +22,7 @@ func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.
 		l.Next = s.queryAttempt(ctx, route, e, e.FailedNo+1)
 	}
 
-	now := s.now()
-	s.recordContact(e.WorkspaceID, func(r *outage.Receiver) outage.Recovery { return r.Queried(e, !l.Indeterminate(), now) })
+	s.recordQuery(e.WorkspaceID, !l.Indeterminate())
 	return l
 }
 

@@ -16,6 +16,7 @@ import (
 const (
 	day       = 24 * time.Hour
 	monthTick = 20 * time.Minute
+	giveUpAge = 40 * monthTick / 2 // two workers take turns with the 40 verifications
 )
 
 // monthRoute says how the workers of a simulated month can resolve an unknown outcome.
@@ -30,24 +31,6 @@ type monthCost struct {
 type monthCall struct {
 	session string
 	at      time.Time
-}
-
-// wasVerifying reports whether a call's prompt was in a round of verifications at the time of the call.
-func (c monthCost) wasVerifying(call monthCall) bool {
-	return slices.ContainsFunc(c.verifications, func(other monthCall) bool {
-		return other.session == call.session && other.at.Sub(call.at).Abs() < monthTick
-	})
-}
-
-// skippedQueries counts the queries of another month that this one has saved only because it was still verifying the
-// prompt. Sweeps follow the clock, but ask only about given-up prompts, so fewer verifications mean more queries.
-func (c monthCost) skippedQueries(other monthCost) (count int) {
-	for _, query := range other.queries {
-		if c.wasVerifying(query) && !other.wasVerifying(query) {
-			count++
-		}
-	}
-	return count
 }
 
 func (c monthCost) String() string {
@@ -152,14 +135,21 @@ func (p monthPrompt) countCalls(calls []monthCall, from, to time.Duration) (coun
 	return count
 }
 
-// maxSendsOf returns how often a prompt that always fails may be sent. Only a repeat to an idempotent receiver is safe
-// after an outage, so only there may each of the two workers grant a round for the outage, and a second chance.
+// monthTries returns how many tries the two workers can give a prompt between two ages, however busy its workspace is.
+func monthTries(from, to time.Duration) (tries int) {
+	for age := from; age <= to; age += age / 4 {
+		tries += 2
+	}
+	return tries
+}
+
+// maxSendsOf returns how often a prompt that always fails may be sent. Only on an idempotent route is a try a send.
 func (route monthRoute) maxSendsOf(text string) int {
 	switch {
 	case text == "fails: refusal":
 		return 5
 	case route.isIdempotent:
-		return 1 + 40 + 2*(40+3)
+		return 1 + 40 + monthTries(giveUpAge, 7*day)
 	}
 	return 1
 }
@@ -271,21 +261,25 @@ func (r *rig) checkFates(client *Service, route monthRoute, receiver *monthRecei
 			continue
 		}
 
-		const staleAge, nextOutageAge = 8 * day, 11 * day
+		const staleAge, end = 8 * day, 31 * day
 		cost := receiver.cost
-		lateSends := p.countCalls(cost.sends, staleAge, 31*day)
-		lateChecks := p.countCalls(slices.Concat(cost.verifications, cost.queries), staleAge, nextOutageAge)
 		if sends, limit := receiver.sends[p.id], route.maxSendsOf(p.text); sends > limit {
 			r.Errorf("the prompt %q was sent %d times, want at most %d", p.text, sends, limit)
 		}
-		if lateSends > 0 || lateChecks > 0 {
-			r.Errorf("when the prompt %q was stale, it had %d sends, and %d checks without an outage", p.text, lateSends, lateChecks)
+		if verifications, limit := p.countCalls(cost.verifications, 0, end), 40+monthTries(giveUpAge, end); verifications > limit {
+			r.Errorf("the prompt %q was verified %d times, want at most %d", p.text, verifications, limit)
+		}
+
+		lateSends := p.countCalls(cost.sends, staleAge, end)
+		lateChecks := max(p.countCalls(cost.verifications, staleAge, end), p.countCalls(cost.queries, staleAge, end))
+		if limit := monthTries(staleAge, end); lateSends > 0 || lateChecks > limit {
+			r.Errorf("when the prompt %q was stale, it had %d sends and %d checks, want none and at most %d", p.text, lateSends, lateChecks, limit)
 		}
 	}
 }
 
-// Rules: OUT-14.8, OUT-14.9, OUT-14.10
-func TestAMonthOfTrafficGivesFailingPromptsNoMoreAttempts(t *testing.T) {
+// Rules: OUT-14.8, OUT-14.10
+func TestAMonthOfTrafficGivesFailingPromptsOnlyTheirTries(t *testing.T) {
 	short.Skip(t)
 	for name, route := range map[string]monthRoute{
 		"plain":               {},
@@ -296,14 +290,10 @@ func TestAMonthOfTrafficGivesFailingPromptsNoMoreAttempts(t *testing.T) {
 	} {
 		for seed := range uint64(2) {
 			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) {
-				var quiet, busy monthCost
-				bubble(t, func(r *rig) { quiet = r.playMonth(seed, route, 15) })
-				bubble(t, func(r *rig) { busy = r.playMonth(seed, route, 150) })
-
-				skipped := quiet.skippedQueries(busy)
-				t.Logf("quiet: %v, and %d skipped; busy: %v", quiet, skipped, busy)
-				if len(busy.sends) > len(quiet.sends) || len(busy.verifications) > len(quiet.verifications) || len(busy.queries) > len(quiet.queries)+skipped {
-					t.Error("ten times the traffic causes more calls for the failing prompts")
+				for _, healthyPerDay := range []int{15, 150} {
+					bubble(t, func(r *rig) {
+						t.Logf("with %d prompts a day: %v", healthyPerDay, r.playMonth(seed, route, healthyPerDay))
+					})
 				}
 			})
 		}

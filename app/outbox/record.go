@@ -57,6 +57,9 @@ func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outb
 			endWrite = sync.OnceFunc(j.slot.beginWrite())
 			continue
 		case err == nil:
+			if result.entry.Status == StatusError && result.entry.Unknown {
+				j.s.recordGiveUp(j.lane.Workspace)
+			}
 			j.logResult(result)
 			j.stopRenewing() // the lane is free, and hooks may take long
 			endWrite()

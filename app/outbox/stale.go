@@ -10,38 +10,53 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// checkStaleEntries asks once whether each stale entry that a recovery covers has arrived after all, and completes
-// those that have. The others stay in error throughout, so that no worker can send them (OUT-14.10).
-func (w *worker) checkStaleEntries(ctx context.Context, workspace string, recovery outage.Recovery) {
+// needsStaleCheck reports whether an entry is stale and not in a pause, and its route has somebody to ask about it.
+func (s *Service) needsStaleCheck(route Route, e Entry) bool {
+	canAsk := route.Ledger != nil || route.Verifier != nil && e.Unknown
+	return canAsk && outage.IsStale(e, s.now()) && !s.isInPause(e)
+}
+
+// checkStaleEntries gives a workspace's stale entries their try, and completes those that have arrived after all.
+// The others stay in error throughout, so that no worker can send them (OUT-14.10).
+func (w *worker) checkStaleEntries(ctx context.Context, workspace string) {
 	route := w.s.routeOrDefault(workspace)
 	_, err := w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
-		if !recovery.Covers(e.ID) || !outage.IsStale(e, w.s.now()) {
-			return Sweep{}, nil
-		}
-		defer w.s.recordStaleCheck(e)
-
-		if route.Ledger != nil {
-			swept := outbox.Swept{Ledger: w.s.queryLedger(ctx, route, e)}
-			if w.s.wouldComplete(route, e, swept) {
-				return w.s.sweepEntry(ctx, route, e, swept)
-			}
-		}
-		if route.Verifier == nil || !e.Unknown {
+		if !w.s.needsStaleCheck(route, e) {
 			return Sweep{}, nil
 		}
 
-		j, err := w.awaitLaneOf(ctx, route, e)
+		done, err := w.checkStaleEntry(ctx, route, e)
 		if err != nil {
 			return Sweep{}, err
 		}
-		if j == nil {
-			return Sweep{}, nil
-		}
-		return j.verifyStale(ctx)
+		w.s.beginPause(e)
+		return done, nil
 	})
 	if err != nil && ctx.Err() == nil {
 		w.s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
 	}
+}
+
+// checkStaleEntry asks the ledger and then the verifier, once each, whether a stale entry has arrived.
+func (w *worker) checkStaleEntry(ctx context.Context, route Route, e Entry) (Sweep, error) {
+	if route.Ledger != nil {
+		swept := outbox.Swept{Ledger: w.s.queryLedger(ctx, route, e)}
+		if w.s.wouldComplete(route, e, swept) {
+			return w.s.sweepEntry(ctx, route, e, swept)
+		}
+	}
+	if route.Verifier == nil || !e.Unknown {
+		return Sweep{}, nil
+	}
+
+	j, err := w.awaitLaneOf(ctx, route, e)
+	if err != nil {
+		return Sweep{}, err
+	}
+	if j == nil {
+		return Sweep{}, nil
+	}
+	return j.verifyStale(ctx)
 }
 
 // wouldComplete reports whether the rules take a series of events as proof that an entry has arrived.

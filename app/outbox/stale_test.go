@@ -37,15 +37,19 @@ func TestWorkerCompletesStalePromptsButResendsNone(t *testing.T) {
 				}
 				return "", nil
 			})
-			defer r.run(s)()
+			stop := r.run(s)
 
 			wait(time.Minute)
 			queries.Store(0)
 			r.accept(s, "healthy", "text")
 			wait(5 * time.Minute)
 			if queries.Load() != 0 || r.peer.times(waiting) != 1 {
-				r.Errorf("without an outage: %d queries, and %d sends of the waiting prompt", queries.Load(), r.peer.times(waiting))
+				r.Errorf("during the pause: %d queries, and %d sends of the waiting prompt", queries.Load(), r.peer.times(waiting))
 			}
+
+			stop()
+			wait(2 * day) // a quarter of their age
+			defer r.run(s)()
 
 			r.peer.refuse(Transient(errCut))
 			r.accept(s, "healthy", "text")
@@ -54,7 +58,7 @@ func TestWorkerCompletesStalePromptsButResendsNone(t *testing.T) {
 			r.peer.refuse(nil)
 			wait(5 * time.Minute)
 			if r.left(s) != 2 || r.entry(s, absent).Status != StatusError || r.entry(s, failed).Status != StatusError || r.peer.times(found) != 1 {
-				r.Errorf("after an outage, %d prompts are left, and %d have arrived", r.left(s), len(r.peer.all()))
+				r.Errorf("after the pause, %d prompts are left, and %d have arrived", r.left(s), len(r.peer.all()))
 			}
 
 			_, err := s.SweepWorkspace(r.Context(), "w")

@@ -48,8 +48,8 @@ func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID st
 
 // SweepWorkspaceUnverifiable schedules a new verification for each of a workspace's entries in
 // error whose outcome is unknown, and returns their number. Call it when the receiver is reachable
-// again. Run does this itself when it sees an outage end, but never resends an entry whose last
-// attempt is over a week old. This method has no such limit.
+// again. When the receiver answers, Run gives such an entry one verification, with growing pauses,
+// and never resends it once its last attempt is over a week old. This method has none of those limits.
 func (s *Service) SweepWorkspaceUnverifiable(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -95,11 +95,14 @@ func (s *Service) sweepEntryByLedger(ctx context.Context, route Route, e Entry) 
 // unknown and the route has a verifier or is idempotent.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
-	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) { return s.restartVerification(ctx, route, e, 0) })
+	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
+		return s.restartVerification(ctx, route, e, s.config.MaxVerifyAttempts)
+	})
 }
 
-// restartVerification is restartVerifications for one entry. Its count of verifications begins at skipped.
-func (s *Service) restartVerification(ctx context.Context, route Route, e Entry, skipped int) (Sweep, error) {
+// restartVerification is restartVerifications for one entry. The entry is given up again after the given number of
+// inconclusive verifications.
+func (s *Service) restartVerification(ctx context.Context, route Route, e Entry, verifications int) (Sweep, error) {
 	if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
 		return Sweep{}, nil // the event does not apply, so no transaction is needed
 	}
@@ -109,6 +112,8 @@ func (s *Service) restartVerification(ctx context.Context, route Route, e Entry,
 		if err != nil {
 			return eventResult{}, err
 		}
+
+		skipped := s.config.MaxVerifyAttempts - verifications
 		if skipped == 0 || result.entry.Status != StatusVerifying {
 			return result, nil
 		}

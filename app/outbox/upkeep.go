@@ -9,16 +9,16 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// restartSlots is how many workspaces restart their verifications at once. That keeps only the store
-// busy, whose connections the sends need too.
-const restartSlots = 2
+// reviewSlots is how many workspaces are reviewed at once. That keeps only the store busy, whose
+// connections the sends need too.
+const reviewSlots = 2
 
 // upkeep is the background work of a worker. None of it delays a tick (OUT-3.4), and the trouble of one
 // workspace or lane delays no other (OUT-3.9).
 type upkeep struct {
 	chores        *taskPool[string]      // by name; they wait for nothing but the store
 	hooks         *taskPool[outbox.Lane] // delivered hooks that have failed, or whose worker has died
-	restarts      *taskPool[string]      // of verifications, by workspace
+	reviews       *taskPool[string]      // of given-up entries, by workspace
 	staleChecks   *taskPool[string]      // by workspace
 	sweeps        *taskPool[string]      // by workspace
 	stalledSweeps *taskPool[string]      // likewise, for the workspaces in sweepStops
@@ -28,8 +28,8 @@ type upkeep struct {
 func newUpkeep(wg *sync.WaitGroup, slots int) *upkeep {
 	const chores = 3 // a slot for each name
 	return &upkeep{
-		chores: newTaskPool[string](wg, chores), hooks: newTaskPool[outbox.Lane](wg, slots), restarts: newTaskPool[string](wg, restartSlots),
-		sweeps: newTaskPool[string](wg, slots), stalledSweeps: newTaskPool[string](wg, slots), staleChecks: newTaskPool[string](wg, restartSlots),
+		chores: newTaskPool[string](wg, chores), hooks: newTaskPool[outbox.Lane](wg, slots), reviews: newTaskPool[string](wg, reviewSlots),
+		sweeps: newTaskPool[string](wg, slots), stalledSweeps: newTaskPool[string](wg, slots), staleChecks: newTaskPool[string](wg, reviewSlots),
 	}
 }
 
@@ -42,9 +42,9 @@ func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	if found.hasExpiredRecords || len(found.resumable) > 0 {
 		w.upkeep.chores.start(ctx, "tidy", func() { w.tidy(ctx, found) })
 	}
-	for workspace, recovery := range w.s.takeRecoveries() {
-		if !w.upkeep.restarts.start(ctx, workspace, func() { w.restartVerifications(ctx, workspace, recovery) }) {
-			w.s.queueRecovery(workspace, recovery)
+	for _, workspace := range w.s.takeReviews() {
+		if !w.upkeep.reviews.start(ctx, workspace, func() { w.review(ctx, workspace) }) {
+			w.s.queueReview(workspace)
 		}
 	}
 	elapsed := w.s.clock.Elapsed()
@@ -78,31 +78,32 @@ func (w *worker) tidy(ctx context.Context, found scanResult) {
 	}
 }
 
-// restartVerifications restarts the verifications that a recovery covers. It leaves stale entries to checkStaleEntries.
-func (w *worker) restartVerifications(ctx context.Context, workspace string, recovery outage.Recovery) {
+// review gives one try to each of a workspace's given-up entries that has an unknown outcome and is not in a pause
+// (OUT-14.8). It leaves stale entries to checkStaleEntries.
+func (w *worker) review(ctx context.Context, workspace string) {
 	route := w.s.routeOrDefault(workspace)
 	var hasStale bool
 	_, err := w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
-		cause := w.s.causeFor(e, recovery)
-		if !cause.Covers(e.ID) {
+		if outage.IsStale(e, w.s.now()) {
+			hasStale = hasStale || w.s.needsStaleCheck(route, e)
 			return Sweep{}, nil
 		}
-		if outage.IsStale(e, w.s.now()) {
-			hasStale = true
+		if w.s.isInPause(e) {
 			return Sweep{}, nil
 		}
 
-		done, err := w.s.restartVerification(ctx, route, e, w.s.skippedRepeats(route, e, cause))
+		const verifications = 1
+		done, err := w.s.restartVerification(ctx, route, e, verifications)
 		if err != nil {
 			return Sweep{}, err
 		}
 		if done.Rearmed > 0 {
-			w.s.recordRestart(e, cause)
+			w.s.beginPause(e)
 		}
 		return done, nil
 	})
 	if err != nil {
-		w.s.queueRecovery(workspace, recovery) // the next tick tries again
+		w.s.queueReview(workspace) // the next tick tries again
 		if ctx.Err() == nil {
 			w.s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
 		}
@@ -110,6 +111,6 @@ func (w *worker) restartVerifications(ctx context.Context, workspace string, rec
 	}
 
 	if hasStale {
-		w.upkeep.staleChecks.start(ctx, workspace, func() { w.checkStaleEntries(ctx, workspace, recovery) })
+		w.upkeep.staleChecks.start(ctx, workspace, func() { w.checkStaleEntries(ctx, workspace) })
 	}
 }
