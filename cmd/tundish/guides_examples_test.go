@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // example is a script of a guide, with the output that the guide shows for it. In that output, a line "…" stands for any
@@ -35,6 +37,8 @@ type outcome struct {
 	output       string
 	exitCode     int
 	usedTerminal bool
+	// hadTestPaths is true if the output named the test's folder, whose length moves the line breaks.
+	hadTestPaths bool
 }
 
 // differs reports whether a reader would see something else than the guide shows. Commands print other text where they
@@ -51,9 +55,13 @@ func (e example) differs(got outcome) bool {
 		return false
 	}
 
-	lines := func(text string) string { return strings.TrimRight(timeless(text), "\n") + "\n" }
-	pattern := regexp.MustCompile(`(?m)^…\n`).ReplaceAllLiteralString(regexp.QuoteMeta(lines(want)), `(.*\n)*`)
-	return !regexp.MustCompile(`\A` + pattern + `\z`).MatchString(lines(got.output))
+	normal := func(text string) string { return strings.TrimRight(timeless(text), "\n") + "\n" }
+	pattern := regexp.QuoteMeta(normal(want))
+	if got.hadTestPaths {
+		pattern = regexp.MustCompile(`\n? +`).ReplaceAllLiteralString(pattern, `\n? +`)
+	}
+	pattern = regexp.MustCompile(`(?m)^…\n`).ReplaceAllLiteralString(pattern, `(.*\n)*`)
+	return !regexp.MustCompile(`\A` + pattern + `\z`).MatchString(normal(got.output))
 }
 
 // timeless replaces points in time, the ids of prompts, and the size of a backup, which depends on the driver.
@@ -70,7 +78,11 @@ func timeless(text string) string {
 // try runs an example as a reader would, on a terminal if the system has one.
 func (g guide) try(t *testing.T, e example) {
 	t.Helper()
-	screen, program := readersTerminal(t)
+	var screen, program *os.File
+	if !g.hasNoTerminal {
+		screen, program = readersTerminal(t)
+	}
+
 	if got := g.runOn(t, screen, program, e.script); e.differs(got) {
 		t.Errorf("$ %s\nexits with %d and prints\n%s\nand not\n%s", strings.TrimSpace(e.script), got.exitCode, got.output, e.output)
 	}
@@ -96,7 +108,12 @@ func (g guide) runOn(t *testing.T, screen, program *os.File, script string) outc
 
 	const erasedLine = `[^\n]*\r\x1b\[K` // as when publish has shown its progress
 	text := regexp.MustCompile(erasedLine+`|\r`).ReplaceAllString(string(output), "")
-	return outcome{output: g.asForReader(text), exitCode: cmd.ProcessState.ExitCode(), usedTerminal: screen != nil}
+	return outcome{
+		output:       g.asForReader(text),
+		exitCode:     cmd.ProcessState.ExitCode(),
+		usedTerminal: screen != nil,
+		hadTestPaths: strings.Contains(text, g.folder),
+	}
 }
 
 // terminalOutput is CombinedOutput on a terminal. It fails if the command waits for an answer.
@@ -136,6 +153,8 @@ func TestExamplesAreComparedWithWhatTheyPrint(t *testing.T) {
 		{name: "omitted lines", shown: "a\n…\nd\n", got: onTerminal("a\nb\nc\nd\n", 0)},
 		{name: "an ellipsis within a line", shown: "a …\n", got: onTerminal("a b\n", 0), differs: true},
 		{name: "another time", shown: "1  13:08  a\n", got: onTerminal("1  09:41  a\n", 0)},
+		{name: "another line break", shown: "a b\n", got: onTerminal("a\n  b\n", 0), differs: true},
+		{name: "a line break after a long path", shown: "a b\n", got: outcome{output: "a\n  b\n", usedTerminal: true, hadTestPaths: true}},
 		{name: "an expected failure", shown: "a\n(exit 3)\n", got: onTerminal("a\n", 3)},
 		{name: "an unexpected failure", shown: "a\n", got: onTerminal("a\n", 3), differs: true},
 		{name: "other text in a pipe", shown: "a\n", got: outcome{output: "1\n"}},
@@ -147,7 +166,22 @@ func TestExamplesAreComparedWithWhatTheyPrint(t *testing.T) {
 	}
 }
 
-func TestExamplesRunWithoutATerminalToo(t *testing.T) {
+// Only Linux has a terminal for the tests. This shows there that the other systems can run the examples too.
+func TestExamplesInTheGuidesWorkWithoutATerminal(t *testing.T) {
+	short.Skip(t)
+	for _, page := range guidePages(t) {
+		t.Run(topicOf(page), func(t *testing.T) {
+			t.Parallel()
+			g, blocks := openGuide(t, builds[0], page)
+			g.hasNoTerminal = true
+			for _, block := range blocks {
+				g.run(t, block)
+			}
+		})
+	}
+}
+
+func TestAnExampleWithoutATerminalReportsItsExitCode(t *testing.T) {
 	got := newGuide(t, builds[0]).runOn(t, nil, nil, "tundish publish ci 1; exit 3")
 	if want := (outcome{output: "1\n", exitCode: 3}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)

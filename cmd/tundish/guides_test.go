@@ -35,6 +35,14 @@ func TestExamplesInTheGuidesWork(t *testing.T) {
 }
 
 func runGuide(t *testing.T, b build, page string) {
+	g, blocks := openGuide(t, b, page)
+	for _, block := range blocks {
+		g.run(t, block)
+	}
+}
+
+// openGuide returns the blocks of a page, and a place that has what they need.
+func openGuide(t *testing.T, b build, page string) (guide, []fence) {
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
@@ -51,8 +59,40 @@ func runGuide(t *testing.T, b build, page string) {
 	if needsServer {
 		g.must(t, "psql", "-c", "CREATE ROLE ann LOGIN", "-c", "CREATE DATABASE app OWNER ann")
 	}
-	for _, block := range fences(string(text)) {
-		g.run(t, block)
+	return g, fences(string(text))
+}
+
+// TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes follows the README and Getting started. Any other subscription would make
+// doctor fail, once an item has waited in it for an hour.
+func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
+	g := newGuide(t, builds[0])
+	var mail strings.Builder
+	for _, page := range []string{"../../README.md", "../../docs/guides/getting-started.md"} {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, block := range fences(string(text)) {
+			switch {
+			case block.kind == "sh" && strings.HasPrefix(block.body, "tundish "):
+				g.must(t, "sh", "-euc", block.body)
+				if strings.Contains(block.body, "app.claude") {
+					mail.WriteString(g.must(t, "sh", "-c", "tundish pull --due --as app.claude")) // as its hooks would
+				}
+			case block.kind == "console":
+				for _, e := range consoleExamples(block.body) {
+					g.must(t, "sh", "-euc", e.script)
+				}
+			}
+		}
+	}
+
+	inOrder := regexp.MustCompile(`(?s)What are you working on\?.*"service":"web".*Run the tests again\.`)
+	if got := mail.String(); !inOrder.MatchString(got) || strings.Contains(got, `"ok":true`) {
+		t.Errorf("the agent got\n%s\nwant a message, the failed deploy and a prompt", got)
+	}
+	if got := g.must(t, "sh", "-c", "tundish subscriptions --jq .subscription"); got != "mail:app.claude\nmail:fixer\n" {
+		t.Errorf("the subscriptions are\n%s", got)
 	}
 }
 
@@ -132,8 +172,9 @@ func fences(page string) []fence {
 
 // guide is the place in which a page is tried.
 type guide struct {
-	folder string
-	env    []string
+	folder        string
+	env           []string
+	hasNoTerminal bool
 }
 
 func newGuide(t *testing.T, b build) guide {
