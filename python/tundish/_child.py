@@ -20,7 +20,7 @@ from ._errors import Gone, Invalid, from_answer
 from ._here import can_wait
 from ._launch import Launch
 from ._notes import pass_on
-from ._pipe import Pipe, close_now
+from ._pipe import Pipe, close_now, input_pipe
 
 try:
     import fcntl
@@ -31,7 +31,22 @@ PIPE_BUF = getattr(select, "PIPE_BUF", 0)  # bytes that a pipe takes whole or no
 LARGEST = 33 << 19  # bytes of a request: the program does not say which longer one it has refused
 
 
-class Child:
+class Owned:
+    """A child belongs to the process that started it.
+
+    Only the process id tells reliably, because a fork in C, such as uWSGI's, runs none of Python's hooks.
+    """
+
+    def __init__(self) -> None:
+        self.owner = os.getpid()
+
+    @property
+    def inherited(self) -> bool:
+        """Whether this process is a fork of the owner."""
+        return self.owner != os.getpid()
+
+
+class Child(Owned):
     """One process of `tundish rpc`.
 
     Its own threads read, and write what is long, so that an exception in the caller, such as that
@@ -39,6 +54,7 @@ class Child:
     """
 
     def __init__(self, program: str, launch: Launch) -> None:
+        super().__init__()
         self.notified: Callable[[str, dict[str, Any]], None] | None = None  # called in the thread that reads
         self.noted: Callable[[str], None] = pass_on  # called with each line of standard error
         self.closed = False
@@ -49,12 +65,11 @@ class Child:
         self.begun = 0  # the last request of which the child may have got a part
         self.last = 0
         self.ended = False
-        self.inherited = False  # this process is a fork of the one that started the child
         self.checked = False  # its version is right
         self.said: collections.deque[str] = collections.deque(maxlen=5)
         self.requests: queue.SimpleQueue[tuple[int, bytes] | None] = queue.SimpleQueue()
-        (stdin, to), (out, stdout), (err, stderr) = os.pipe(), os.pipe(), os.pipe()
-        self.to, self.out, self.err = Pipe(to), Pipe(out), Pipe(err)
+        (stdin, self.to), (out, stdout), (err, stderr) = input_pipe(), os.pipe(), os.pipe()
+        self.out, self.err = Pipe(out), Pipe(err)
         if fcntl and hasattr(fcntl, "F_SETPIPE_SZ"):
             try:  # the program must write an answer of 16 MiB in half a second
                 fcntl.fcntl(self.out, fcntl.F_SETPIPE_SZ, 1 << 20)
@@ -115,7 +130,6 @@ class Child:
 
     def forget(self) -> None:
         """Leave the child to the process that started it. This one is a fork."""
-        self.inherited = True
         for pipe in (self.to, self.out, self.err):
             pipe.close()
         self.process.returncode = 0  # it is not a child of this process
@@ -198,7 +212,7 @@ class Child:
         return " ".join(self.said) or f"it ended with {self.process.returncode}"
 
 
-class Single:
+class Single(Owned):
     """Serves the calls of a signal handler, each with a process of its own.
 
     The handler may have interrupted somebody who holds a lock, even one that Python needs for
@@ -210,6 +224,7 @@ class Single:
     checked = True  # by the child of the box
 
     def __init__(self, program: str, launch: Launch) -> None:
+        super().__init__()
         self.program, self.launch = program, launch
         self.process: Any = None
 
@@ -264,27 +279,34 @@ def _settle(future: Future[Any], answer: dict[str, Any]) -> None:
 
 
 _children: weakref.WeakSet[Child | Single] = weakref.WeakSet()
-_forks: list[threading.RLock] = []  # only the first counts, if two threads add one at once
+_start_locks: dict[int, threading.RLock] = {}  # by process id
 
 
 def starting() -> threading.RLock:
     """Return the lock under which children are started, and which a fork waits for.
 
     It is made at its first use, because gevent may replace the locks after the import or a fork.
+    Each process has its own, because a fork in C does not wait, and may copy a lock that is held.
     """
-    if not _forks:
-        _forks.append(threading.RLock())
-    return _forks[0]
+    pid = os.getpid()
+    return _start_locks.get(pid) or _start_locks.setdefault(pid, threading.RLock())
+
+
+def forget_inherited() -> None:
+    """Let go of the children of the process that this one is a fork of."""
+    for child in list(_children):
+        if child.inherited:
+            _children.discard(child)
+            child.forget()
 
 
 def _forked() -> None:
-    _forks.clear()
-    for child in list(_children):
-        child.forget()
-    _children.clear()
+    _start_locks.clear()
+    forget_inherited()
 
 
 def _close_all() -> None:
+    forget_inherited()
     for child in list(_children):
         child.close()
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import _socket  # unlike socket, gevent leaves it alone
 import contextlib
+import errno
 import io
 import os
 import select
@@ -16,10 +18,14 @@ class Pipe:
 
     gevent turns threads into greenlets, and one that blocks in os.read or os.write stops all the
     others. So a pipe waits only in select.poll, which gevent replaces. Windows cannot poll pipes.
+
+    Greenlets also outlive a fork. So in any process but the one that made it, a pipe acts as if it were closed.
     """
 
     def __init__(self, fd: int) -> None:
         self.fd = fd  # -1 once it is closed
+        self.owner = os.getpid()
+        self.file = os.fstat(fd)
         self.polls = sys.platform != "win32" and hasattr(select, "poll")
         self.is_awaited = False
         if self.polls:
@@ -33,30 +39,41 @@ class Pipe:
         while True:
             if self.polls:
                 self._wait(select.POLLIN)
-            if self.fd < 0:
+            if not self._is_usable():
                 return b""
             with contextlib.suppress(BlockingIOError):
                 return os.read(self.fd, CHUNK)
 
     def write(self, data: bytes | memoryview) -> int:
         """Write at least one byte, and return their number. Raise OSError if either end is closed."""
-        while True:
+        while self._is_usable():
             try:
                 return os.write(self.fd, data)
             except BlockingIOError:
                 self._wait(select.POLLOUT)
+        raise OSError(errno.EBADF, "the pipe is closed")
 
     def close(self) -> None:
         fd, self.fd = self.fd, -1
-        if fd < 0:
+        if fd < 0 or not self._is_at(fd):
             return
         if self.is_awaited:
             os.close(fd)  # under gevent, this first wakes the greenlet that waits
         else:
             close_now(fd)
 
+    def _is_usable(self) -> bool:
+        return self.fd >= 0 and self.owner == os.getpid()
+
+    def _is_at(self, fd: int) -> bool:
+        """Report whether a descriptor is still this pipe. A fork in C may have closed it, and reused its number."""
+        try:
+            return os.path.samestat(os.fstat(fd), self.file)
+        except OSError:
+            return False
+
     def _wait(self, event: int) -> None:
-        if self.fd < 0:
+        if not self._is_usable():
             return
         poller = select.poll()
         poller.register(self.fd, event)
@@ -65,6 +82,31 @@ class Pipe:
             poller.poll()
         finally:
             self.is_awaited = False
+
+
+class Socket(Pipe):
+    """A pipe whose reader sees its end when the owner closes it, even while a fork in C holds a copy."""
+
+    def close(self) -> None:
+        if self._is_usable():
+            with contextlib.suppress(OSError):  # the reader has ended, or a sandbox forbids the call
+                end = _socket.socket(_socket.AF_UNIX, _socket.SOCK_STREAM, 0, self.fd)
+                try:
+                    end.shutdown(_socket.SHUT_WR)
+                finally:
+                    end.detach()
+        super().close()
+
+
+def input_pipe() -> tuple[int, Pipe]:
+    """Return a descriptor for a child's standard input, and our end of it."""
+    if sys.platform == "win32":  # it has no forks
+        theirs, ours = os.pipe()
+        return theirs, Pipe(ours)
+
+    reader, writer = _socket.socketpair()
+    reader.setblocking(True)  # even after socket.setdefaulttimeout
+    return reader.detach(), Socket(writer.detach())
 
 
 def close_now(fd: int) -> None:

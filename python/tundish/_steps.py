@@ -20,7 +20,7 @@ from datetime import datetime
 from importlib import metadata
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from ._child import Child, Single, starting
+from ._child import Child, Single, forget_inherited, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
 from ._here import Here
@@ -112,17 +112,18 @@ class Core:
         raise error
 
     def running(self) -> Child | Single:
-        """Return the child, or a new one where it has ended."""
+        """Return the child, or a new one if it has ended or belongs to another process."""
         if self.single:
             return self.single
         with starting():
-            if self.child is None or self.child.ended:
+            if self.child is None or self.child.ended or self.child.inherited:
                 self.child = self.start()
                 weakref.finalize(self, self.child.requests.put, None)
             return self.child
 
     def start(self) -> Child:
         with starting():
+            forget_inherited()
             self.program = self.program or find()
             try:
                 return Child(self.program, self.launch)
