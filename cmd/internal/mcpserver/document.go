@@ -1,11 +1,9 @@
 package mcpserver
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
-	"io"
 	"strconv"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -32,32 +30,56 @@ func (d document) MarshalJSON() ([]byte, error) {
 // twice as much.
 const maxPortableDepth = 64
 
-// isPortable reports whether every host can parse the document.
+// isPortable reports whether every host can parse the document. It scans the bytes, because decoding the tokens
+// of a large payload would cost more than all other work for its job.
 func (d document) isPortable() bool {
-	tokens := json.NewDecoder(bytes.NewReader(d))
-	tokens.UseNumber()
-	for depth := 0; ; {
-		token, err := tokens.Token()
-		if err != nil {
-			return errors.Is(err, io.EOF)
-		}
+	if !json.Valid(d) { // a stored payload may be damaged
+		return false
+	}
 
-		switch token := token.(type) {
-		case json.Number:
-			if _, err := strconv.ParseFloat(token.String(), 64); err != nil {
-				return false
-			}
-		case json.Delim:
-			if token == '[' || token == '{' {
-				depth++
-			} else {
-				depth--
-			}
+	depth := 0
+	for at := 0; at < len(d); {
+		next := at + 1
+		switch d[at] {
+		case '"':
+			next = d.endOfString(at)
+		case '[', '{':
+			depth++
 			if depth > maxPortableDepth {
 				return false
 			}
+		case ']', '}':
+			depth--
+		case '0', '1', '2', '3', '4', '5', '6', '7', '8', '9': // the sign makes no difference to the range
+			next = d.endOfNumber(at)
+			if _, err := strconv.ParseFloat(string(d[at:next]), 64); err != nil {
+				return false
+			}
 		}
+		at = next
 	}
+	return true
+}
+
+// endOfString returns the offset after the string that begins at start. The document must be valid.
+func (d document) endOfString(start int) int {
+	at := start + 1
+	for d[at] != '"' {
+		if d[at] == '\\' {
+			at++
+		}
+		at++
+	}
+	return at + 1
+}
+
+// endOfNumber returns the offset after the number that begins at start.
+func (d document) endOfNumber(start int) int {
+	at := start
+	for at < len(d) && strings.IndexByte("0123456789.eE+-", d[at]) >= 0 {
+		at++
+	}
+	return at
 }
 
 // Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
