@@ -64,7 +64,7 @@ func (s *Service) deadlockText(sent app.Sent, cycle []inbox.Question) string {
 		chain.WriteString(q.From + ", who waits for ")
 	}
 	toSender, how := cycle[len(cycle)-1], "reply"
-	if s.options.Mode != Server {
+	if !s.options.Mode.servesCalls() {
 		how = fmt.Sprintf("%s reply %d '…'", s.options.Program, toSender.ID)
 	}
 	return fmt.Sprintf("%s waits for %syour answer to message %d (%q); your question stays as message %d, and its answer will come as mail; answer first with %s",

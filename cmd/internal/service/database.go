@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"sync/atomic"
+	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/lib/monitor"
 	"github.com/tundish-go/tundish/internal/private"
@@ -36,23 +37,57 @@ type database struct {
 	shared      storage.Watch // the only monitor that uses the operating system's notifications; nil before the first wait
 }
 
-// serverDatabase is a database on a server, with the store's ports that [Store] would hide. Those of a file
-// stay hidden, because its store is replaced when the file is.
+// serverDatabase is a database on a server, with the store's ports that [Store] would hide.
 type serverDatabase struct {
 	*database
 	storage.Operated
 	private.Offer[private.Store]
 }
 
-// withAllPorts returns the database as the inbox and the outbox must see it.
+// fileDatabase is a database in a file, with the store's report of writes. Its other ports stay hidden, because
+// the store may be replaced when the file is. The report watches whichever file is at the path.
+type fileDatabase struct {
+	*database
+	private.Offer[private.Store]
+}
+
+// withAllPorts returns the database as the inbox and the outbox must see it. Consumers prefer a report of writes
+// to the slower and cheaper monitors of Watch, so only the mode Library offers one.
 func (d *database) withAllPorts() Store {
-	server, ok := d.Store.(storage.Operated)
-	if !ok {
+	offer := private.StoreOf(d.Store)
+	server, isOnServer := d.Store.(storage.Operated)
+	isLibrary := d.options.Mode == Library
+
+	switch {
+	case isOnServer:
+		offer.Self = nil // unlike a user's wrapper, this one need not see each change
+		if isLibrary {
+			offer.ReportWrites = pollServer
+		}
+		return serverDatabase{d, server, private.New(offer)}
+	case isLibrary:
+		return fileDatabase{d, private.New(private.Store{ReportWrites: offer.ReportWrites})}
+	default:
 		return d
 	}
-	offer := private.StoreOf(d.Store)
-	offer.Self = nil // unlike a user's wrapper, this one need not see each change
-	return serverDatabase{d, server, private.New(offer)}
+}
+
+// serverPollInterval is the pace of the Go library on a server (LIB-2.14).
+const serverPollInterval = 200 * time.Millisecond
+
+// pollServer implements [private.Store.ReportWrites] for a server, which reports nothing (PG-11).
+func pollServer(ctx context.Context, _, poll func()) {
+	ticker := time.NewTicker(serverPollInterval)
+	defer ticker.Stop()
+
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+			poll()
+		}
+	}
 }
 
 // View keeps the inbox from finding the store behind the database. Otherwise each Delete of an unused mailbox
@@ -69,8 +104,8 @@ func (d *database) warnOfSetup(ctx context.Context) {
 	private.WarnOfSetup(ctx, d.Store, func(line string) { d.options.Note("%s", line) })
 }
 
-// WarnOfFile warns if the database is a file that can lose changes (STO-5.21). A service in the mode Server does
-// so by itself, and a long-lived one in another mode calls this.
+// WarnOfFile warns if the database is a file that can lose changes (STO-5.21). A service that serves calls does
+// so by itself, and any other long-lived one calls this.
 func (s *Service) WarnOfFile(ctx context.Context) {
 	if !s.db.isServer {
 		s.db.warnOfSetup(ctx)
@@ -81,7 +116,7 @@ func (s *Service) WarnOfFile(ctx context.Context) {
 // that the process can start while the server is down.
 func (d serverDatabase) Update(ctx context.Context, fn func(storage.Writer) error) error {
 	err := d.Store.Update(ctx, fn)
-	if err == nil && d.options.Mode == Server {
+	if err == nil && d.options.Mode.servesCalls() {
 		d.warnOfSetup(ctx)
 	}
 	return err

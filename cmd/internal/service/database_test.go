@@ -3,6 +3,8 @@ package service
 import (
 	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/memory"
@@ -42,6 +44,53 @@ func TestInboxAndOutboxSeeAllPortsOfAServer(t *testing.T) {
 			t.Errorf("the store of the %s: on a server %t, watched %t, fast path %t", name, isOnServer, isWatched, hasFastPath)
 		}
 	}
+}
+
+// offerToInbox returns what the inbox of a service in a mode is offered by its store.
+func offerToInbox(t *testing.T, mode Mode, database string, store Store) (offer private.Store) {
+	t.Helper()
+	_, err := Open(t.Context(), Options{
+		Mode: mode, Database: database,
+		Open: func(context.Context) (Store, error) { return store, nil },
+		Inbox: func(store storage.Store) (*app.Inbox, error) {
+			offer = private.StoreOf(store)
+			return new(app.Inbox), nil
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return offer
+}
+
+// Rules: RPC-6.4
+func TestOnlyALibraryLetsItsConsumersWaitForReportedWrites(t *testing.T) {
+	file := struct {
+		Store
+		private.Offer[private.Store]
+	}{Offer: private.New(private.Store{ReportWrites: func(context.Context, func(), func()) {}})}
+
+	for database, store := range map[string]Store{"mail.db": file, "postgres://db/mail": quietServer{}} {
+		for mode, want := range map[Mode]bool{Command: false, Waker: false, Server: false, Library: true} {
+			if got := offerToInbox(t, mode, database, store).ReportWrites != nil; got != want {
+				t.Errorf("in mode %d, %s reports its writes: %t, want %t", mode, database, got, want)
+			}
+		}
+	}
+}
+
+// Rules: RPC-6.4
+func TestALibraryKeepsItsPaceOnAQuietServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute+time.Millisecond)
+		defer cancel()
+
+		polls := 0
+		offerToInbox(t, Library, "postgres://db/mail", quietServer{}).ReportWrites(ctx, nil, func() { polls++ })
+		if want := 5 * 60; polls != want {
+			t.Errorf("%d polls in a minute, want %d", polls, want)
+		}
+	})
 }
 
 // vacuumCounter stands for the store of a file.

@@ -66,7 +66,7 @@ func (s *Service) PayloadNotes(m app.Message) []string {
 	}
 
 	remedy := "publish the JSON itself, without --raw or double quotes around it"
-	if s.options.Mode == Server {
+	if s.options.Mode.servesCalls() {
 		remedy = "pass the value itself, and not the result of json.dumps or the like"
 	}
 	return []string{fmt.Sprintf("a payload for %s is JSON text, which is stored as one string, so filters find no fields in it; %s", m.Queue, remedy)}

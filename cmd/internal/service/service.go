@@ -38,7 +38,13 @@ const (
 	// Server is a process that serves concurrent calls. Its notes for the user refer to an option
 	// as an argument of the call, such as "wait", and not as the flag "--wait".
 	Server
+	// Library is like Server, for a process that stands in for the Go library in a program of another language.
+	// Its consumers start a job as soon as that library's do, and cost as much while they are idle (RPC-6.4).
+	Library
 )
+
+// servesCalls reports whether the mode is Server, or like it.
+func (m Mode) servesCalls() bool { return m == Server || m == Library }
 
 // Options are the arguments of Open.
 type Options struct {
@@ -67,8 +73,8 @@ type NotifySettings struct {
 	NoPlainStops bool
 }
 
-// Service combines an open database with the sessions that use it. In the mode Server, it is safe
-// for concurrent use.
+// Service combines an open database with the sessions that use it. In the modes Server and Library, it is
+// safe for concurrent use.
 type Service struct {
 	Inbox    *app.Inbox
 	Sessions *session.Registry
@@ -107,7 +113,7 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 		Builds:  &builds.Builds{Inbox: in, Sessions: o.Sessions, Now: o.Now, Trust: o.Trust, Program: o.Program, WatchedServers: o.WatchedServers},
 		options: o, db: db, checkedQueues: map[string]bool{}, queuesWithJSONText: map[string]bool{}, notedErrors: map[[2]string]int64{},
 	}
-	if o.Mode == Server {
+	if o.Mode.servesCalls() {
 		s.WarnOfFile(ctx)
 	}
 	return s, nil
@@ -126,7 +132,7 @@ func (s *Service) IsDatabaseAbsent(ctx context.Context) bool {
 // flagName returns an option's name as the user writes it: "--wait" in a shell, and "wait" in a
 // call to a server.
 func (s *Service) flagName(name string) string {
-	if s.options.Mode == Server {
+	if s.options.Mode.servesCalls() {
 		return name
 	}
 	return "--" + name

@@ -71,7 +71,7 @@ func (s *Service) commandLine(args ...string) string {
 
 func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (lines []string) {
 	keys := "--key, or from the payload with --key-jq"
-	if s.options.Mode == Server {
+	if s.options.Mode.servesCalls() {
 		keys = "key"
 	}
 	command := func(verb, name string) string { return s.subscriberCommand(verb, name, request.Subscriber) }

@@ -87,7 +87,7 @@ func idleRulesNote(rules inbox.Rules, spell func([]ruleflags.Flag) string) strin
 
 // spellRules writes rules as the user gives them: as flags in a shell, and as arguments of a call to a server.
 func (s *Service) spellRules(flags []ruleflags.Flag) string {
-	if s.options.Mode != Server {
+	if !s.options.Mode.servesCalls() {
 		return shellFlags(flags)
 	}
 	return advice.Caller{Language: advice.Call}.Rules(flags...)

@@ -45,7 +45,7 @@ func (s *Service) Wait(ctx context.Context, probe Probe) error {
 			step, err = w.handleError(ctx, err)
 		}
 		beginsToWait := first && err == nil && step != app.Done
-		if beginsToWait && s.options.Mode != Server && s.IsDatabaseAbsent(ctx) {
+		if beginsToWait && !s.options.Mode.servesCalls() && s.IsDatabaseAbsent(ctx) {
 			s.options.Note("there is no database at %s yet; waiting for it", address.Label(s.options.Database))
 		}
 		first = false
@@ -56,7 +56,7 @@ func (s *Service) Wait(ctx context.Context, probe Probe) error {
 // probeOnce reopens a replaced database, and calls probe. A Server never reopens its store, because
 // concurrent calls use it.
 func (w *waitState) probeOnce(ctx context.Context, probe Probe) (app.Step, error) {
-	if w.options.Mode != Server {
+	if !w.options.Mode.servesCalls() {
 		if err := w.reopenIfReplaced(ctx); err != nil {
 			return app.Rest, err
 		}

@@ -65,7 +65,7 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 				return err
 			}
 			deps.MaxBytes = int(min(limit, 1<<30))
-			return serve(cmd.Context(), env, deps, "a host that speaks the Model Context Protocol", env.Net.Serve)
+			return serve(cmd.Context(), env, service.Server, deps, "a host that speaks the Model Context Protocol", env.Net.Serve)
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "serve only the subscriber `WHO`")
@@ -79,7 +79,8 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 // serve runs the MCP or JSON-RPC server until its input ends or a signal arrives. caller describes
 // the expected client, for a user who starts the command in a terminal.
 func serve(
-	ctx context.Context, env *cli.Env, deps netprogram.ServerDeps, caller string, run func(context.Context, netprogram.ServerDeps) error,
+	ctx context.Context, env *cli.Env, mode service.Mode, deps netprogram.ServerDeps, caller string,
+	run func(context.Context, netprogram.ServerDeps) error,
 ) error {
 	if env.Output != stdio.Open {
 		return &domain.Error{Code: domain.Output, Text: "standard output is closed", Remedy: "let a host start the server; see tundish mcp --help"}
@@ -92,7 +93,7 @@ func serve(
 	deps.Version = env.Version
 	deps.Input, deps.Output = env.Stdin, env.Out
 	deps.Note = env.Note
-	return env.WithService(ctx, service.Server, func(s *service.Service) error {
+	return env.WithService(ctx, mode, func(s *service.Service) error {
 		private.InboxOf(s.Inbox).SetCaller(advice.Caller{Language: advice.Call})
 		deps.Service = s
 		deps.Caller = func(id string) session.Caller {

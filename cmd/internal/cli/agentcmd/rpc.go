@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -61,7 +62,8 @@ For consume it is "worker".`,
 					return err
 				}
 			}
-			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: as, Person: cli.Person("")}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
+			deps := netprogram.ServerDeps{Subscriber: as, Person: cli.Person("")}
+			return serve(cmd.Context(), env, service.Library, deps, "JSON-RPC requests, one a line", env.Net.ServeMethods)
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "the default subscriber `WHO`, for calls without \"as\"")
