@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import logging
 import re
 from typing import Any
@@ -11,20 +10,32 @@ log = logging.getLogger("tundish")
 
 LEVELS = {"INFO": logging.INFO, "WARN": logging.WARNING, "ERROR": logging.ERROR}  # by their names in Go
 
+# Words of the notes that each child would repeat. tundish.publish starts a child for each call.
+REPEATED = (" is JSON text, ", " does not choose the inbox", " is mounted on its own", " is on a shared file system")
+MAX_REMEMBERED = 1000  # of those notes
 
-@functools.lru_cache(maxsize=1000)
-def warn_once(text: str) -> None:
-    log.warning("%s", text)
+_warned: dict[str, object] = {}
+
+
+def warn(note: str) -> None:
+    """Log a note. One that each child would repeat is logged once in a process."""
+    if not any(words in note for words in REPEATED) or _is_first(note):
+        log.warning("%s", note)
+
+
+def _is_first(note: str) -> bool:
+    """Report whether this call is the first with a note, even among threads. A lock could be held at a fork."""
+    if len(_warned) > MAX_REMEMBERED:
+        _warned.clear()
+    this_call = object()
+    return _warned.setdefault(note, this_call) is this_call
 
 
 def log_notes(answer: Any) -> None:
     """Log the notes of an answer, or of its rows. One that several rows have is logged once."""
     rows = answer if isinstance(answer, list) else [answer]
     for note in dict.fromkeys(note for row in rows if isinstance(row, dict) for note in row.get("notes", ())):
-        if " is JSON text, " in note:  # each child would repeat it, and tundish.publish starts one for each call
-            warn_once(note)
-        else:
-            log.warning("%s", note)
+        warn(note)
 
 
 def attempt_in(line: str) -> tuple[int, int] | None:
@@ -38,7 +49,5 @@ def pass_on(line: str, cause: BaseException | None = None) -> None:
     if record := re.fullmatch(r"(tundish: )level=(\w+) (.*)", line):
         level = LEVELS.get(record[2], logging.WARNING)
         log.log(level, "%s%s", record[1], record[3], exc_info=cause if level == logging.ERROR else None)
-    elif " does not choose the inbox" in line:  # each child would repeat it
-        warn_once(line)
     else:
-        log.warning("%s", line)
+        warn(line)
