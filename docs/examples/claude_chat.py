@@ -46,6 +46,7 @@ async def take_turn(job: tundish.Delivery) -> None:
         resume=prompt["session"] if history else None,
         session_id=None if history else prompt["session"],
         verbatim_prompts=True,  # otherwise /name runs a command, and @path attaches any file of this machine
+        env={"CLAUDE_CODE_DISABLE_BACKGROUND_TASKS": "1"},  # otherwise the answer comes before a subagent's findings
         max_buffer_size=64 << 20,  # bytes of one event; the default is too small for an image that the agent reads
     )
     async for event in query(prompt=messages(), options=options):
