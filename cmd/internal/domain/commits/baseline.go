@@ -42,21 +42,17 @@ type Status struct {
 	Skipped map[string]string
 	// Filters has the filter of each file that may be encrypted or stripped in git. It is read only when a job begins.
 	Filters map[string]string
-	// Exceptions has the tracked files that an ignore rule matches, either to ignore them or to keep them. It is read
-	// together with Filters.
-	Exceptions []string
 }
 
 // Baseline is the worktree as a job has found it.
 type Baseline struct {
 	Head, Branch string
 
-	ignored    map[string]bool // files and folders
-	skipped    map[string]string
-	filters    map[string]string
-	exceptions map[string]bool
-	staged     map[string]bool // by the user
-	built      map[string]bool // the submodules that had untracked files
+	ignored map[string]bool // files and folders
+	skipped map[string]string
+	filters map[string]string
+	staged  map[string]bool // by the user
+	built   map[string]bool // the submodules that had untracked files
 }
 
 // Next returns the baseline of a job that begins now. The first is made from a Baseline that has only its Branch. A file
@@ -64,7 +60,7 @@ type Baseline struct {
 func (b Baseline) Next(now Status) Baseline {
 	next := Baseline{
 		Head: now.Head, Branch: b.Branch, ignored: SetOf(now.Ignored), skipped: now.Skipped, filters: now.Filters,
-		exceptions: SetOf(now.Exceptions), staged: map[string]bool{}, built: map[string]bool{},
+		staged: map[string]bool{}, built: map[string]bool{},
 	}
 	for _, change := range now.Changes {
 		if b.isHidden(change) || change.IsUsers && change.IsNew() {

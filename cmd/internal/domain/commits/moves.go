@@ -40,34 +40,30 @@ func foldersOf(name string) []string {
 	return strings.FieldsFunc(path.Dir("/"+name), func(r rune) bool { return r == '/' })
 }
 
-// StaysTracked reports whether a file stays in git after an unstaged move to an ignored path. Only an exception does. With
-// another name it is probably a backup, and a secret may be meant to leave git.
-func (b Baseline) StaysTracked(from, to string) bool {
-	keepsName := path.Base(from) == path.Base(to)
-	return b.exceptions[from] && keepsName && !suggestsSecret(path.Base(to))
+// MayStayTracked reports whether an exception to the ignore rules stays in git after an unstaged move to an ignored path.
+// With another name it is probably a backup, and a secret may be meant to leave git.
+func MayStayTracked(from, to string) bool {
+	return path.Base(from) == path.Base(to) && !suggestsSecret(path.Base(to))
 }
 
-// Removals returns the paths that some staged work removes, by base name. It omits files that have only changed folders.
-func Removals(work []Change) map[string][]string {
-	added := map[likeness]int{}
+// RemovedNames returns the base names of the files that some staged work removes. It omits those that have only changed folders.
+func RemovedNames(work []Change) map[string]bool {
+	surplus := map[likeness]int{}
 	for _, change := range work {
-		if change.IsNew() {
-			added[likeness{base: path.Base(change.Path), object: change.New.Object}]++
+		if change.IsDeleted {
+			surplus[likeness{base: path.Base(change.Path), object: change.Old.Object}]--
+		} else if change.IsNew() {
+			surplus[likeness{base: path.Base(change.Path), object: change.New.Object}]++
 		}
 	}
 
-	removals := map[string][]string{}
-	for _, change := range work {
-		like := likeness{base: path.Base(change.Path), object: change.Old.Object}
-		switch {
-		case !change.IsDeleted:
-		case added[like] > 0:
-			added[like]--
-		default:
-			removals[like.base] = append(removals[like.base], change.Path)
+	names := map[string]bool{}
+	for like, count := range surplus {
+		if count < 0 {
+			names[like.base] = true
 		}
 	}
-	return removals
+	return names
 }
 
 func stemOf(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }

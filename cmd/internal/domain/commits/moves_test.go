@@ -1,6 +1,7 @@
 package commits
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -29,17 +30,13 @@ func TestNamesOfSecretsAreNeverCommon(t *testing.T) {
 }
 
 // Rules: WORK-8.18
-func TestOnlyAnExceptionStaysTrackedAfterAPlainMove(t *testing.T) {
-	type move struct{ exception, from, to string }
-	staysTracked := func(m move) bool {
-		return Baseline{}.Next(Status{Exceptions: []string{m.exception}}).StaysTracked(m.from, m.to)
-	}
+func TestBackupsAndSecretsLeaveGit(t *testing.T) {
+	type move struct{ from, to string }
+	check := table.Of(t, move{from: "old/a.log", to: "new/a.log"}, func(m move) bool { return MayStayTracked(m.from, m.to) })
 
-	check := table.Of(t, move{exception: "old/a.log", from: "old/a.log", to: "new/a.log"}, staysTracked)
 	check("it keeps its name", true, nil)
-	check("only its namesake is an exception", false, func(m *move) { m.from = "src/a.log" })
 	check("it is renamed", false, func(m *move) { m.to = "old/a.log.bak" })
-	check("its name suggests a secret", false, func(m *move) { *m = move{exception: "old/.env", from: "old/.env", to: ".env"} })
+	check("its name suggests a secret", false, func(m *move) { m.from, m.to = "old/.env", ".env" })
 	check("only its new folder suggests one", true, func(m *move) { m.to = "auth/a.log" })
 }
 
@@ -99,6 +96,22 @@ func TestAnUnstagedFileClaimsOnlyOneRemovedNamesake(t *testing.T) {
 	})
 	if !slices.Equal(moved, []string{"ignored/a.log"}) {
 		t.Errorf("the moved files are %q, want the ignored one", moved)
+	}
+}
+
+// Rules: WORK-8.19
+func TestAFileThatHasOnlyChangedFoldersIsNotRemoved(t *testing.T) {
+	removed := RemovedNames([]Change{
+		{Path: "old/moved", Old: Entry{Object: "a"}, IsDeleted: true},
+		{Path: "new/moved", New: Entry{Object: "a"}},
+		{Path: "old/replaced", Old: Entry{Object: "b"}, IsDeleted: true},
+		{Path: "new/replaced", New: Entry{Object: "c"}},
+		{Path: "old/deleted", Old: Entry{Object: "d"}, IsDeleted: true},
+		{Path: "other/deleted", Old: Entry{Object: "e"}, New: Entry{Object: "d"}},
+		{Path: "added", New: Entry{Object: "f"}},
+	})
+	if got := slices.Sorted(maps.Keys(removed)); !slices.Equal(got, []string{"deleted", "replaced"}) {
+		t.Errorf("the removed names are %q", got)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
@@ -15,35 +14,27 @@ import (
 
 // This file follows the tracked files that a job moves to ignored paths (WORK-8.18).
 
-// exceptionsAmong returns the tracked files that an ignore rule matches, either to ignore them or to keep them.
-func (w *Worktree) exceptionsAmong(ctx context.Context, names []string) (exceptions []string, _ error) {
-	if len(names) == 0 {
+// unstagedMoves returns the exceptions that stay tracked after a move without git, whose status lists them only as ignored.
+func (w *Worktree) unstagedMoves(ctx context.Context, status commits.Status) ([]commits.Change, error) {
+	newlyIgnored := w.newlyIgnored(status)
+	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 {
 		return nil, nil
 	}
 
-	// The command refuses most of the magic of pathspecs, whether that comes from a name's first colon or from a variable.
-	output, _, err := w.lookUp(ctx, call{
-		args:      []string{"check-ignore", "-z", "--verbose", "--no-index", "--stdin"},
-		input:     "./" + strings.Join(names, "\x00./") + "\x00",
-		variables: []string{"GIT_LITERAL_PATHSPECS=0", "GIT_GLOB_PATHSPECS=0", "GIT_NOGLOB_PATHSPECS=0", "GIT_ICASE_PATHSPECS=0"},
-	})
+	moved := w.untrackedIn(newlyIgnored, func(name string) bool { return commits.MayStayTracked(w.movedFrom(name), name) })
+	if len(moved) == 0 {
+		return nil, nil
+	}
+	var origins []string
+	for _, file := range moved {
+		origins = append(origins, w.movedFrom(file.Path))
+	}
+
+	exceptions, err := w.exceptionsAmong(ctx, origins)
 	if err != nil {
 		return nil, err
 	}
-
-	for fields := range slices.Chunk(records(output), 4) { // the rule's file, line and pattern, and the path
-		exceptions = append(exceptions, strings.TrimPrefix(fields[len(fields)-1], "./"))
-	}
-	return exceptions, nil
-}
-
-// unstagedMoves returns the files that stay tracked after a move without git, although its status lists them only as ignored.
-func (w *Worktree) unstagedMoves(status commits.Status) []commits.Change {
-	newlyIgnored := w.newlyIgnored(status)
-	if len(newlyIgnored) == 0 || len(w.missingAmong(w.tracked.all)) == 0 {
-		return nil
-	}
-	return w.untrackedIn(newlyIgnored, func(name string) bool { return w.baseline.StaysTracked(w.movedFrom(name), name) })
+	return slices.DeleteFunc(moved, func(file commits.Change) bool { return !exceptions[w.movedFrom(file.Path)] }), nil
 }
 
 func (w *Worktree) newlyIgnored(status commits.Status) []string {
@@ -54,8 +45,8 @@ func (w *Worktree) newlyIgnored(status commits.Status) []string {
 // possibleMoves returns the ignored files that may be ones that the job's work removes: those that it has renamed, and
 // namesakes that it has moved or written. They stay out of git, so the runner names them (WORK-8.19).
 func (w *Worktree) possibleMoves(status commits.Status, work []commits.Change) (names []string) {
-	removals := commits.Removals(work)
-	if len(removals) == 0 {
+	removed := commits.RemovedNames(work)
+	if len(removed) == 0 {
 		return nil
 	}
 
@@ -64,7 +55,7 @@ func (w *Worktree) possibleMoves(status commits.Status, work []commits.Change) (
 		staged[change.Path] = true
 	}
 	namesakes := w.untrackedIn(status.Ignored, func(name string) bool {
-		isNamesake := len(removals[path.Base(name)]) > 0 && !staged[name]
+		isNamesake := removed[path.Base(name)] && !staged[name]
 		return isNamesake && (w.originOf(name, w.tracked) != "" || w.wasWrittenByJob(name))
 	})
 	renamed := w.untrackedIn(w.newlyIgnored(status), func(name string) bool { return !staged[name] && w.movedFrom(name) != "" })
@@ -121,9 +112,8 @@ func (w *Worktree) markTracked(changes []commits.Change) {
 
 // movedFrom returns the tracked path that an unedited file has left, or "".
 func (w *Worktree) movedFrom(name string) string {
-	origin := w.uneditedOriginOf(name, w.tracked)
-	if origin == "" || !isMissing(w.pathOf(origin)) {
-		return ""
+	if origin := w.uneditedOriginOf(name, w.tracked); origin != "" && isMissing(w.pathOf(origin)) {
+		return origin
 	}
-	return origin
+	return ""
 }

@@ -25,7 +25,12 @@ func (w *Worktree) status(ctx context.Context) (commits.Status, error) {
 		return status, err
 	}
 	status.IsMerging = status.IsMerging || isUnfinished
-	status.Changes = append(status.Changes, w.unstagedMoves(status)...)
+
+	moved, err := w.unstagedMoves(ctx, status)
+	if err != nil {
+		return status, err
+	}
+	status.Changes = append(status.Changes, moved...)
 	status.Skipped = w.digestsOf(w.skipped)
 
 	w.ignoredNow = commits.SetOf(status.Ignored)

@@ -55,6 +55,7 @@ type Worktree struct {
 	ignored      knownFiles // those that it was told to ignore
 	filtered     knownFiles // those that it may encrypt or strip
 	tracked      knownFiles // those that it tracks and does not skip
+	ignoreFiles  map[string][]byte
 	beganAt      time.Time
 	stagedByUser []commits.Change
 	checklist    heldFile
@@ -219,14 +220,12 @@ func (w *Worktree) Begin(ctx context.Context) error {
 	if status.Filters, err = w.filtersOf(ctx, shown); err != nil {
 		return err
 	}
-	if status.Exceptions, err = w.exceptionsAmong(ctx, shown); err != nil {
-		return err
-	}
 
 	w.baseline = w.baseline.Next(status)
 	w.ignored = w.identify(slices.Concat(status.Ignored, w.baseline.Exposed(status)))
 	w.filtered = w.identify(slices.Collect(maps.Keys(status.Filters)))
 	w.tracked = w.identify(shown)
+	w.ignoreFiles = w.readIgnoreFiles()
 	w.beganAt = time.Now()
 	w.holdChecklist()
 	w.trialIndex = ""
