@@ -47,6 +47,12 @@ func WakeableList() string {
 	return strings.Join(names, ", ")
 }
 
+// ConnectsAtStart reports whether a new session runs a hook before its first prompt.
+func (h Host) ConnectsAtStart() bool {
+	start, _ := h.Event(h.Sessions.StartEvent)
+	return start.Opens
+}
+
 // WakeCondition returns a clause to append to a sentence which says that mail wakes the host's
 // sessions. The clause adds that they need a first prompt, because the host runs no hook before
 // that. For other hosts it returns "".

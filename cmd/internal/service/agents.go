@@ -105,12 +105,12 @@ func (s *Service) Roster(ctx context.Context) ([]Agent, error) {
 
 func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
 	present, err := s.Sessions.Agents(s.options.Now().Local())
-	return joinAgents(subscribers, present), err
+	return JoinAgents(subscribers, present), err
 }
 
-// joinAgents merges the subscribers with the agents that have sessions, and sorts them by name. It
+// JoinAgents merges the subscribers with the agents that have sessions, and sorts them by name. It
 // omits agents that are long gone and have no unread mail.
-func joinAgents(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
+func JoinAgents(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
 		agents = append(agents, Agent{Agent: a, Wake: present[a.Name]})

@@ -171,7 +171,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 // It merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
 // are not escaped.
 func StatusOf(all app.Overview, bounds Bounds, now int64, sessions map[string]session.Agent, findings ...Finding) Status {
-	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions), Outbox: prompts.NewSurvey(prompts.Facts{})}
+	status := Status{Overview: all, Bounds: bounds, Agents: JoinAgents(all.Agents, sessions), Outbox: prompts.NewSurvey(prompts.Facts{})}
 	bounds.markAgents(status.Agents)
 	for _, sub := range all.Subscriptions {
 		status.addDeadLetters(sub)

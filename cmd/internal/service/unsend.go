@@ -76,13 +76,25 @@ func (s *Service) offerUnsend(ctx context.Context, status *Status) error {
 		if finding.About != AboutBacklog || !slices.ContainsFunc(status.Agents, isUnknown) {
 			continue
 		}
-		letters, _, err := s.Inbox.OpenMail(ctx, app.OpenMail{To: finding.Agent, Limit: 1})
+		message, err := MessageToUnsend(ctx, s.Inbox, finding.Agent)
 		if err != nil {
 			return err
 		}
-		if len(letters) > 0 && letters[0].From != "" {
-			status.NeedsUser[i].OtherCommand = []string{"unsend", fmt.Sprint(letters[0].ID)}
+		if message != 0 {
+			status.NeedsUser[i].OtherCommand = []string{"unsend", fmt.Sprint(message)}
 		}
 	}
 	return nil
+}
+
+// MessageToUnsend returns the id of a message that waits for a name which has never read mail, or 0.
+func MessageToUnsend(ctx context.Context, in *app.Inbox, to string) (int64, error) {
+	letters, _, err := in.OpenMail(ctx, app.OpenMail{To: to, Limit: 1})
+	if err != nil {
+		return 0, err
+	}
+	if len(letters) == 0 || letters[0].From == "" {
+		return 0, nil
+	}
+	return letters[0].ID, nil
 }

@@ -39,6 +39,13 @@ func (plan *Plan) stepsLeft(ctx context.Context, outcomes []*Outcome) (steps []s
 	return steps
 }
 
+// NeedsRestart reports whether init has changed the files of a working host. Its open sessions may not read them again
+// (SES-1.12).
+func (o *Outcome) NeedsRestart() bool {
+	changesHost := func(change *settings.Change) bool { return !change.IsEmpty() && !change.IsRecord }
+	return o.Usable() && slices.ContainsFunc(o.Applied, changesHost)
+}
+
 // steps returns what the user must do before the host runs all of its hooks, and its agents can answer.
 func (o *Outcome) steps() []string {
 	if len(o.VersionProblems) > 0 {
@@ -112,8 +119,7 @@ func (o *Outcome) trialEffort() (effort int) {
 
 // wakesAtStart reports whether waiting mail wakes a new session of the host before its first prompt.
 func (o *Outcome) wakesAtStart() bool {
-	start, _ := o.Host.Event(o.Host.Sessions.StartEvent)
-	return o.After.Wakes && start.Opens
+	return o.After.Wakes && o.Host.ConnectsAtStart()
 }
 
 // folderStem returns the prefix of session names, such as app in app.claude, that

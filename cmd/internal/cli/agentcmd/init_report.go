@@ -150,6 +150,9 @@ func (c *initCall) printClosing(report setup.Report) {
 		c.printLine(kept.Key + " stays in " + kept.File + "; delete it there if you no longer want it")
 	}
 
+	if !r.Remove && slices.ContainsFunc(report.Hosts, (*setup.Outcome).NeedsRestart) {
+		c.printLine("restart any agent that is already open, so that it gets these changes")
+	}
 	for _, step := range report.ToDo {
 		c.printLine("to do: " + step)
 	}

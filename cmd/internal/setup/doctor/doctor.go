@@ -106,14 +106,15 @@ type diagnosis struct {
 	options  Options
 	findings []Finding
 
-	path           string // the database's path or address; empty if the configuration is invalid
-	bindings       []app.BindingStatus
-	bindingsRead   bool // the database could be read, so bindings is complete
-	usesOnlyQueues bool
-	agentName      string                    // of the session in whose shell doctor runs; empty for none
-	roles          []string                  // as in Result
-	stuck          []string                  // the sessions that mail cannot wake
-	contacts       map[string]builds.Contact // by server
+	path            string // the database's path or address; empty if the configuration is invalid
+	bindings        []app.BindingStatus
+	bindingsRead    bool // the database could be read, so bindings is complete
+	usesOnlyQueues  bool
+	agentName       string   // of the session in whose shell doctor runs; empty for none
+	roles           []string // as in Result
+	stuck           []string // the sessions that mail cannot wake
+	missingSessions []missingSession
+	contacts        map[string]builds.Contact // by server
 }
 
 // commandLine returns a call of tundish for the same database, for a remedy.
