@@ -99,14 +99,24 @@ func OutboxSummary(survey *prompts.Survey) string {
 	if survey.BusySessions > 0 {
 		text += " In " + humanize.Count(survey.BusySessions, "session") + ", the next one waits until the agent has finished its turn."
 	}
-	switch ago := survey.Now.Unix() - survey.WorkerAt.Unix(); {
+	return text + " " + workerSentence(survey)
+}
+
+// workerSentence says whether a worker runs. It can only judge by the last heartbeat, which a worker leaves behind when
+// it exits (OUT-22.12).
+func workerSentence(survey *prompts.Survey) string {
+	ago := survey.Now.Unix() - survey.WorkerAt.Unix()
+	switch {
 	case survey.WorkerAt.IsZero():
-		return text + " No worker is running."
+		return "No worker is running."
 	case ago <= 0:
-		return text + " A worker was seen just now."
-	default:
-		return text + " A worker was last seen " + humanize.Span(ago) + " ago."
+		return "A worker was seen just now."
+	case survey.IsWorkerOnTime():
+		return "A worker seems to be running; it was seen " + humanize.Span(ago) + " ago."
+	case survey.WorkerRuns():
+		return "The worker may have stopped; it was last seen " + humanize.Span(ago) + " ago."
 	}
+	return "No worker is running; one was last seen " + humanize.Span(ago) + " ago."
 }
 
 // GroupTitle names a group of troubled prompts, as in "billing: failed (3 prompts)".

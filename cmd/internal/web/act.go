@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // maxForm is the size limit of a submitted form, in bytes. It allows for the worst case: a message
@@ -236,7 +237,8 @@ func (s *server) retry(ctx context.Context, f form) error {
 	done, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), outbox.RetryOptions{Resend: f.Get("resend") != "", Ask: true})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
-		return confirmation{"Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice.", "Send it again", "resend"}
+		const warning = "Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice."
+		return s.askAboutPrompt(ctx, f, confirmation{warning, "Send it again", "resend"})
 	case err == nil && done != outbox.RetryUpdated:
 		return errPromptChanged()
 	}
@@ -245,7 +247,7 @@ func (s *server) retry(ctx context.Context, f form) error {
 
 func (s *server) dismiss(ctx context.Context, f form) error {
 	if f.Get("sure") == "" {
-		return confirmation{"The prompt and its text will be deleted for good.", "Delete it", "sure"}
+		return s.askAboutPrompt(ctx, f, confirmation{"The prompt and its text will be deleted for good.", "Delete it", "sure"})
 	}
 	defer s.ForgetSurvey()
 	done, err := s.Outbox.Dismiss(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"))
@@ -253,6 +255,26 @@ func (s *server) dismiss(ctx context.Context, f form) error {
 		return errPromptChanged()
 	}
 	return err
+}
+
+// askAboutPrompt returns a question after adding which prompt a form is about (WEB-3.3).
+func (s *server) askAboutPrompt(ctx context.Context, f form, question confirmation) error {
+	workspace, session := f.Get("workspace"), f.Get("session")
+	entries, err := s.Outbox.List(ctx, workspace, session)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(entries, func(e outbox.Entry) bool { return e.ID == f.Get("id") })
+	if i < 0 {
+		return errPromptChanged()
+	}
+
+	subject := "The prompt for " + session + " in " + workspace
+	if text := humanize.OneLine(entries[i].Text, service.MaxSummary); text != "" { // an unreadable prompt has none
+		subject += ": “" + text + "”"
+	}
+	question.Text = domain.Escape(subject) + "\n\n" + question.Text
+	return question
 }
 
 func errPromptChanged() error {

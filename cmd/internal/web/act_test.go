@@ -125,6 +125,7 @@ func TestPageAsksBeforeRiskyActions(t *testing.T) {
 		if status != http.StatusOK || !strings.Contains(text, question) || !strings.Contains(r.get("/outbox"), "run "+action) {
 			t.Fatalf("%d\n%s", status, text)
 		}
+		inOrder(t, text, "The prompt for ses-"+action+" in web: “run "+action+"”", question)
 		var fields []string
 		for _, field := range hidden.FindAllStringSubmatch(text, -1) {
 			fields = append(fields, field[1], field[2])

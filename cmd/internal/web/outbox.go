@@ -2,6 +2,7 @@ package web
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/tundish-go/tundish/app/outbox"
@@ -59,7 +60,6 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	}
 	p.Stopped, p.SnapshotAge = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
-	s.addTroubles(data, status)
 
 	only := r.URL.Query().Get("status")
 	rows := fewRows
@@ -96,12 +96,19 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		data.Groups = append(data.Groups, g)
 	}
 
+	s.addTroubles(data, status)
 	p.Data = data
 	return nil
 }
 
+// addTroubles adds the summary, and the troubles for which the page has no buttons. data must already have its Groups.
 func (s *server) addTroubles(data *outboxData, status *outboxSnapshot) {
-	for _, group := range prompts.Pick(status.Troubles, fewRows) {
+	troubles := status.Troubles
+	if !s.ReadOnly {
+		troubles = slices.DeleteFunc(slices.Clone(troubles), data.hasButtonsFor)
+	}
+
+	for _, group := range prompts.Pick(troubles, fewRows) {
 		row := troubleRow{Title: service.GroupTitle(group), Cause: group.Cause, NeedsUser: group.NeedsUser()}
 		for _, step := range group.Steps {
 			shown := stepRow{Text: step.Text}
@@ -113,5 +120,28 @@ func (s *server) addTroubles(data *outboxData, status *outboxSnapshot) {
 		data.Troubles = append(data.Troubles, row)
 	}
 	data.Summary = service.OutboxSummaryAt(status.Survey, s.Now())
-	data.MoreTroubles, data.AllTroubles = len(status.Troubles)-len(data.Troubles), s.Command("outbox", "status", "--all")
+	data.MoreTroubles, data.AllTroubles = len(troubles)-len(data.Troubles), s.Command("outbox", "status", "--all")
+}
+
+// hasButtonsFor reports whether the page's buttons do all that the commands for a trouble would (WEB-1.5).
+func (d *outboxData) hasButtonsFor(trouble prompts.Group) bool {
+	workspace := trouble.Example.WorkspaceID
+	var listed int64
+	for _, group := range d.Groups {
+		for _, prompt := range group.Prompts {
+			if prompt.WorkspaceID == workspace && prompt.State == trouble.State {
+				listed++
+			}
+		}
+	}
+
+	switch trouble.State {
+	case prompts.MayHaveArrived, prompts.Unreadable:
+		return listed == trouble.Count
+	case prompts.Failed: // only a command retries several at once
+		return listed == 1 && trouble.Count == 1
+	case prompts.Parked:
+		return slices.ContainsFunc(d.Holds, func(hold outbox.ParkedWorkspace) bool { return hold.WorkspaceID == workspace })
+	}
+	return false
 }

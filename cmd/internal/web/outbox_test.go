@@ -51,3 +51,24 @@ func TestPageRereadsALargeOutboxOnlyAfterAnAction(t *testing.T) {
 	r.post("park", "workspace", "other")
 	inOrder(t, r.get("/outbox"), "1001 prompts undelivered")
 }
+
+// Rules: WEB-1.5
+func TestPageGivesCommandsOnlyWhereItHasNoButtons(t *testing.T) {
+	r := newRig(t)
+	fail := func(e *outbox.Entry) { e.Status, e.Attempts = outbox.StatusError, 1 }
+	r.stopped("shop", "ses_1", "run the tests")
+	r.changedPrompt(fail)
+	r.post("park", "workspace", "idle")
+
+	page := r.get("/outbox")
+	inOrder(t, page, "Resume it", "run the tests", "Retry", "hello", "Retry")
+	if strings.Contains(page, "tundish outbox") {
+		t.Errorf("the page repeats its buttons as commands:\n%s", page)
+	}
+
+	inOrder(t, r.get("/outbox?status=pending"), "shop: may have arrived (1 prompt)", "tundish outbox dismiss")
+
+	r.changedPrompt(fail)
+	r.post("resume", "workspace", "idle")
+	inOrder(t, r.get("/outbox"), "web: failed (2 prompts)", "tundish outbox retry --all web")
+}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
@@ -35,7 +34,6 @@ func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 			got = strings.ReplaceAll(got, group, "\n")
 		}
 		got = strings.ReplaceAll(got, r.prompts[0], "ob_1")
-		got = strings.ReplaceAll(got, prompts.ShortID(r.prompts[0]), "SHORT_ID")
 		if os.Getenv("TUNDISH_WEB_RECORD") != "" {
 			r.must(os.WriteFile(file, []byte(got), 0o600))
 		}

@@ -234,3 +234,32 @@ func TestFormsOfIDs(t *testing.T) {
 		}
 	}
 }
+
+// Rules: OUT-22.12
+func TestWorkerIsOnTimeUntilItMissesAHeartbeat(t *testing.T) {
+	for name, row := range map[string]struct {
+		changes []change
+		want    bool
+	}{
+		"its next heartbeat is due now":  {[]change{seen(61)}, true},
+		"it has missed one":              {[]change{seen(62)}, false},
+		"it has missed one, but is busy": {[]change{seen(62), longLease}, true},
+	} {
+		if survey, _ := stage(row.changes...); survey.IsWorkerOnTime() != row.want {
+			t.Errorf("%s: want %t", name, row.want)
+		}
+	}
+}
+
+// longLease gives another session a live lease that was last renewed five minutes ago.
+func longLease(c *scene) {
+	c.Leases[outbox.Lane{Workspace: "w", Session: "other"}] = outbox.Lease{Until: ago(-300), Length: 10 * time.Minute}
+}
+
+// Rules: OUT-22.1
+func TestAdviceAssumesNoVerifier(t *testing.T) {
+	survey, e := stage(status(outbox.StatusVerifying), unknown, inconclusive(1))
+	if text := survey.Diagnose(e).Steps[0].Text; !strings.Contains(text, "its verifier if it has one") {
+		t.Errorf("the advice is %q", text)
+	}
+}

@@ -54,7 +54,7 @@ func (s *Survey) stepsFor(e outbox.Entry, state State) []Step {
 	case Retrying:
 		return s.retrySteps(e, fmt.Sprintf("Sending has failed %s. Check the receiver.", times(e.Attempts+e.TransientFails)))
 	case Unconfirmed:
-		return s.retrySteps(e, fmt.Sprintf("The worker has tried %s to confirm the last send. Check the receiver and its verifier.", times(e.VerifyAttempts)))
+		return s.retrySteps(e, fmt.Sprintf("The worker has tried %s to confirm the last send. Check the receiver, and its verifier if it has one.", times(e.VerifyAttempts)))
 	}
 	return nil
 }

@@ -96,6 +96,11 @@ func (s *Survey) WorkerRuns() bool {
 	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) < silence
 }
 
+// IsWorkerOnTime reports whether a worker is busy, or has missed no heartbeat. One that has just exited still counts.
+func (s *Survey) IsWorkerOnTime() bool {
+	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) <= s.Config.ParkedSweepInterval+s.Config.Tick
+}
+
 // IsReusable reports whether a screen that refreshes itself should show the survey again, rather than read
 // all prompts again. A large survey is reused for a millisecond per prompt, up to two minutes (OUT-22.11).
 func (s *Survey) IsReusable(now time.Time) bool {

@@ -1,0 +1,25 @@
+package service
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/domain/outbox"
+)
+
+// Rules: OUT-22.12
+func TestSummarySaysWhatAHeartbeatMeans(t *testing.T) {
+	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
+	for age, want := range map[time.Duration]string{
+		0:                "A worker was seen just now.",
+		59 * time.Second: "A worker seems to be running; it was seen 59 seconds ago.",
+		79 * time.Second: "The worker may have stopped; it was last seen 79 seconds ago.",
+		5 * time.Minute:  "No worker is running; one was last seen 5 minutes ago.",
+	} {
+		survey := prompts.NewSurvey(prompts.Facts{Now: now, WorkerAt: now.Add(-age), Config: outbox.DefaultConfig()})
+		if got := OutboxSummary(survey); got != "No prompts are waiting. "+want {
+			t.Errorf("after %v: %q, want %q", age, got, want)
+		}
+	}
+}
