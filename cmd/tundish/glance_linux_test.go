@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/test/short"
 )
@@ -101,7 +102,29 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	o.awaitEnd()
 }
 
-// Rules: SEE-8.1, SEE-8.7
+// Rules: LOG-1.5, SEE-8.2
+func TestLogLeavesOutAStopForWhichAMessageStands(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	o := newOffice(t)
+	s := o.sit("users", "me/app", "users")
+	time.Sleep(2 * time.Second) // a message has whole seconds, and counts only from one second after the prompt
+	o.run(`tundish send "$(id -un)" 'Drop legacy_id?' --as users.claude`)
+	s.say("I have asked you.")
+
+	for _, command := range []string{"tundish status", "tundish log 2>&1"} {
+		screen := o.onTerminal(command)
+		o.wantAll(screen, "Drop legacy_id?")
+		o.wantNone(screen, "has waited for you")
+	}
+	o.wantAll(o.run("tundish log 2>&1"), "has waited for you")
+
+	s.leave()
+	o.run("tundish init --remove --yes")
+	o.awaitEnd()
+}
+
+// Rules: SEE-8.1, SEE-8.7, SEE-8.13
 func TestMailFromATerminalGivesWorkButThatOfAScriptDoesNot(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
@@ -113,7 +136,8 @@ func TestMailFromATerminalGivesWorkButThatOfAScriptDoesNot(t *testing.T) {
 		s.say("It is done.")
 	}
 	s.say("Drop legacy_id?")
-	o.wantAll(o.onTerminal("tundish status"), stop)
+	o.wantAll(o.onTerminal("tundish status"), stop, " send users.claude '…'\n")
+	o.wantAll(o.onTerminal("tundish log 2>&1"), "still needs you: "+stop, " send users.claude '…'")
 
 	o.onTerminal("tundish send users.claude 'Keep it.'")
 	o.wantNone(o.onTerminal("tundish status"), stop)

@@ -230,7 +230,11 @@ func (r *historyReader) remember(item inbox.Item) (news forge.Mail) {
 		mail.Forge = r.service.Builds.Servers()[origin.Host].Kind
 	case json.Unmarshal(item.Payload, &mail.Text) != nil: // the answer to tundish ci is a string
 		mail.Text, news = Summary(item.Payload), forge.Mail{}
+		if subjectOf(item.Payload) == "" {
+			mail.JSON = history.ShortJSON(item.Payload)
+		}
 	}
+	mail.Title, _ = TaskTitle(item)
 	r.mail[item.ID], r.created[item.ID] = mail, r.timeOf(item.CreatedAt)
 	return news
 }

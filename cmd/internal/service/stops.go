@@ -115,7 +115,7 @@ func stopFinding(one turns.Observed, stop stops.Stop, waitsSince int64, hasRemin
 	s := one.Session
 	repository := cmp.Or(s.Upstream.Repo, filepath.Base(s.Folder))
 	return Finding{
-		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"log", s.Name},
+		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"send", s.Name, "…"},
 		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(waitsSince, now)),
 
 		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Occasion(hasReminder)), Topic: "stop", Once: true,

@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -40,17 +43,44 @@ func subjectFields() []string {
 // Summary describes a payload in one line. It uses the payload's title or text, or else the webhook
 // event, or else the beginning of the payload.
 func Summary(payload []byte) string {
-	line := ""
-	if len(payload) < 64<<10 {
-		var whole subject
-		if json.Unmarshal(payload, &whole) == nil { // other payloads have no fields
-			line = cmp.Or(whole.text(), describeWebhook(payload))
-		}
+	return humanize.OneLine(cmp.Or(subjectOf(payload), humanize.Payload(payload)), MaxSummary)
+}
+
+// ItemSummary is Summary for an item on a screen, where a task appears by its title.
+func ItemSummary(item inbox.Item) string {
+	if title, isTask := TaskTitle(item); isTask {
+		return humanize.OneLine(title, MaxSummary)
 	}
-	if line == "" {
-		line = humanize.Payload(payload)
+	return Summary(item.Payload)
+}
+
+// JobLine returns the escaped line by which a person recognizes a job that is to be cancelled: the title of a task, or
+// else the beginning of its payload.
+func JobLine(job inbox.Item) string {
+	if _, isTask := TaskTitle(job); isTask {
+		return domain.Escape(ItemSummary(job))
 	}
-	return humanize.OneLine(line, MaxSummary)
+	return humanize.Payload(job.Payload)
+}
+
+// TaskTitle returns the first line of an item that is a task of a checklist. A person knows the task by that line, and
+// not by the instructions that follow it or the digests in its key (ASK-3.4). The title is not escaped.
+func TaskTitle(item inbox.Item) (title string, isTask bool) {
+	if _, isTask := tasks.KeyOf(item.Key); !isTask {
+		return "", false
+	}
+	title, _, _ = strings.Cut(humanize.PayloadText(item.Payload, len(item.Payload)), "\n")
+	return title, true
+}
+
+// subjectOf returns the title, the text or the webhook event of a JSON object, or "" if it has none.
+func subjectOf(payload []byte) string {
+	const maxSearchedBytes = 64 << 10
+	var whole subject
+	if len(payload) >= maxSearchedBytes || json.Unmarshal(payload, &whole) != nil {
+		return ""
+	}
+	return cmp.Or(whole.text(), describeWebhook(payload))
 }
 
 // describeWebhook returns words such as "issue opened: Spelling error" for a webhook's payload, or

@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // jobBar draws the counts of a subscription's jobs (JOB-5.4).
@@ -109,7 +108,7 @@ func (s *server) cancel(ctx context.Context, f form) error {
 
 	job := unconfirmed.Jobs[0]
 	var question strings.Builder
-	fmt.Fprintf(&question, "Job %d of %s, “%s”, will be deleted for good.", job.Number, job.Item.Queue, humanize.Payload(job.Item.Payload))
+	fmt.Fprintf(&question, "Job %d of %s, “%s”, will be deleted for good.", job.Number, job.Item.Queue, service.JobLine(job.Item))
 	job.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
 	for _, note := range append(job.Doubts(), service.CancelNotes(job)...) {
 		question.WriteString(" Note that " + note + ".")

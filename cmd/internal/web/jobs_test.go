@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/progress"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 )
 
 // threeJobs returns a rig whose queue "todo" has a job that is done, one that is running and one that is waiting.
@@ -80,5 +81,24 @@ func TestButtonCancelsAJobBeforeItsQueueHasASubscription(t *testing.T) {
 	}
 	if status, _ := r.post("cancel", "item", "1", "sure", "yes"); status != http.StatusSeeOther {
 		t.Errorf("the status is %d", status)
+	}
+}
+
+// Rules: ASK-3.4
+func TestPagesShowATaskByItsTitle(t *testing.T) {
+	r := newRig(t)
+	rules := inbox.DefaultRules("todo")
+	rules.Share, rules.Consume, rules.MaxAttempts = inbox.One, inbox.OnAck, 1
+	r.subscribe("night", "worker", rules)
+	key := tasks.Key{Title: strings.Repeat("a", 16), Occurrence: 1}.String()
+	r.publish("todo", key, `"Add tests\n\nThis task is from the checklist."`)
+	_, question := r.post("cancel", "item", "1")
+	r.pull("night", "worker")
+	r.post("nack", "item", "1", "as", "worker", "subscription", "night")
+
+	for name, page := range map[string]string{"the queue": r.get("/queue?name=todo"), "the dead letters": r.get("/"), "the question": question} {
+		if !strings.Contains(page, "Add tests") || strings.Contains(page, "checklist") || strings.Contains(page, key) {
+			t.Errorf("%s shows more or less than the title:\n%s", name, page)
+		}
 	}
 }

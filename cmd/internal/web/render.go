@@ -212,6 +212,7 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"body":     bodyOf,
 		"gist":     service.Gist,
 		"excerpt":  excerpt,
+		"shownKey": shownKey,
 		"markdown": markdown.Render,
 		"verbatim": markdown.Verbatim,
 		"step":     nextStepOf,

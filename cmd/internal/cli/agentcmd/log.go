@@ -167,6 +167,7 @@ type logLayout struct {
 // text returns events below a heading for each day, wrapped at words (LOG-1.9).
 func (l *logLayout) text(size cli.Size, entries []history.Entry) string {
 	const clock = "15:04:05  "
+	indent := strings.Repeat(" ", len(clock)+2)
 	entries = history.JoinWakeUps(entries)
 	for _, entry := range entries {
 		l.nameWidth = max(l.nameWidth, utf8.RuneCountInString(agentOf(entry)))
@@ -179,7 +180,11 @@ func (l *logLayout) text(size cli.Size, entries []history.Entry) string {
 			text.WriteString(day + "\n")
 		}
 		head := fmt.Sprintf("%s%-*s  ", entry.At.Format(clock), l.nameWidth, agentOf(entry))
-		text.WriteString(size.WrapAfter(head, strings.Repeat(" ", len(clock)+2), entry.Sentence()))
+		lines := size.WrapAfter(head, indent, entry.ScreenSentence())
+		if entry.HasJSON() {
+			lines = size.BreakLongLines(indent, lines)
+		}
+		text.WriteString(lines)
 	}
 	return text.String()
 }
@@ -209,6 +214,9 @@ func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name stri
 		return err
 	}
 
+	if env.IsScreen(env.Stderr) { // as in status, a stop is left out if another entry stands for it
+		agenda.Stops = slices.DeleteFunc(agenda.Stops, func(stop service.PlainStop) bool { return stop.HasReason })
+	}
 	for _, finding := range agenda.Findings(env.Clock.Now().Local()) {
 		if name == "" || name == finding.Agent || name == finding.Message.From {
 			env.Note("still needs you: %s; %s", finding.Text, cmp.Or(finding.Remedy, "run "+env.CommandLine(finding.Command...)))

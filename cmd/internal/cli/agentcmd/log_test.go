@@ -37,3 +37,25 @@ Saturday, Jan 16
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
+
+// Rules: LOG-6.2
+func TestLongJSONNeverReachesTheFirstColumn(t *testing.T) {
+	night := time.Date(2027, time.January, 15, 23, 0, 0, 0, time.Local)
+	mail := []history.Mail{{ID: 7, Queue: "ci", JSON: `{"a":"日本語日本語日本語日本語23:00:01_app_closed_its_session"}`}}
+
+	var layout logLayout
+	got := layout.text(cli.Size{Columns: 41}, []history.Entry{
+		{Event: history.Event{At: night, Kind: history.Woken, Agent: "app", Items: []int64{7}}, Mail: mail},
+	})
+
+	const want = `Friday, Jan 15
+23:00:00  app  was woken by an item in ci
+            (mail 7:
+            {"a":"日本語日本語日本語日本
+            語23:00:01_app_closed_its_ses
+            sion"})
+`
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}

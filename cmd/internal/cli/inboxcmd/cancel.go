@@ -61,7 +61,11 @@ func cancelJobs(ctx context.Context, env *cli.Env, in *app.Inbox, items []int64,
 	}
 	for _, job := range jobs {
 		result := cancelJSON{Item: job.Number, Queue: job.Item.Queue, Text: humanize.PayloadText(job.Item.Payload, app.MaxPayloadBytes)}
-		env.PrintResult(result, "cancelled %d of %s: %s\n", job.Number, domain.Escape(job.Item.Queue), humanize.Payload(job.Item.Payload))
+		line := humanize.Payload(job.Item.Payload)
+		if env.Tabular() {
+			line = service.JobLine(job.Item)
+		}
+		env.PrintResult(result, "cancelled %d of %s: %s\n", job.Number, domain.Escape(job.Item.Queue), line)
 		env.Notes(service.CancelNotes(job))
 	}
 	return err
@@ -73,7 +77,7 @@ func confirmCancel(env *cli.Env, unconfirmed *service.UnconfirmedError) error {
 		return cli.Usage("to cancel anyway, add --yes", "nothing was cancelled: %v", unconfirmed)
 	}
 	for _, job := range unconfirmed.Jobs {
-		env.Note("job %d of %s: %s", job.Number, job.Item.Queue, humanize.Payload(job.Item.Payload))
+		env.Note("job %d of %s: %s", job.Number, job.Item.Queue, service.JobLine(job.Item))
 	}
 	env.Notes(unconfirmed.Doubts)
 	return env.Confirm(false, "Cancel %s?", humanize.Count(int64(len(unconfirmed.Jobs)), "job"))

@@ -7,13 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -147,8 +145,7 @@ type jobTable struct {
 func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 	key, published := "", humanize.Clock(job.CreatedAt, env.Clock.Now().Local())
 	payload := cli.PayloadExcerpt(job.Payload)
-	if _, isTask := tasks.KeyOf(job.Key); isTask { // a person knows it by its first line, and not by the digests in its key
-		title, _, _ := strings.Cut(humanize.PayloadText(job.Payload, len(job.Payload)), "\n")
+	if title, isTask := service.TaskTitle(job.Item); isTask {
 		payload = cli.Excerpt(title)
 	} else if job.Key != nil {
 		key = cli.Excerpt(*job.Key)

@@ -74,9 +74,9 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 }
 
 // fitted returns what needs the user, the work, and the jobs, workers and queues that the user has made. If
-// that is too much for the screen, older last words give way first, then the plain stops, and then long messages.
-// The entries are shortened further, the last first, only to keep an agent or its words, and lose their commands only
-// to keep an open agent (SEE-1.12).
+// that is too much for the screen, the commands of the plain stops give way first, then older last words, the stops
+// themselves, and long messages. The entries are shortened further, the last first, only to keep an agent or its
+// words, and lose their commands only to keep an open agent (SEE-1.12).
 func (s screen) fitted() string {
 	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists), s.jobs, s.outboxSection()}
 	if !s.all {
@@ -92,15 +92,19 @@ func (s screen) fitted() string {
 		sections[0] = needs
 		return s.size.Fit(sections, "with --all")
 	}
-	text, dropped := fit(s.needsSection(inFull, len(s.Stops)))
+	stops, stopsWithCommands := s.stopEntries()
+	text, dropped := fit(s.needsSection(inFull, stopsWithCommands))
 	if dropped != nil {
-		sections[1] = s.workSection(false)
-		text, dropped = fit(s.needsSection(inFull, len(s.Stops)))
-	}
-	for stops := len(s.Stops) - 1; stops >= 0 && dropped != nil; stops-- {
 		text, dropped = fit(s.needsSection(inFull, stops))
 	}
-	needs := s.needsSection(gists, 0)
+	if dropped != nil {
+		sections[1] = s.workSection(false)
+		text, dropped = fit(s.needsSection(inFull, stops))
+	}
+	for kept := len(stops) - 1; kept >= 0 && dropped != nil; kept-- {
+		text, dropped = fit(s.needsSection(inFull, stops[:kept]))
+	}
+	needs := s.needsSection(gists, nil)
 	if dropped != nil {
 		text, dropped = fit(needs)
 	}
@@ -108,7 +112,7 @@ func (s screen) fitted() string {
 		isVital := func(entry cli.Entry) bool {
 			return entry.IsVital && (level < noCommands || entry.Rank == rankOpenAgent)
 		}
-		shorter := s.needsSection(level, 0).Entries
+		shorter := s.needsSection(level, nil).Entries
 		for i := len(shorter) - 1; i >= 0 && slices.ContainsFunc(dropped, isVital); i-- {
 			needs.Entries[i] = shorter[i]
 			text, dropped = fit(needs)
@@ -139,12 +143,21 @@ func (s screen) isRole(name string) bool {
 	return slices.ContainsFunc(s.Agents, func(a service.Agent) bool { return len(a.Wake.Sessions) > 0 && a.Wake.Sessions[0].Host == name })
 }
 
-// needsSection lists what needs the user, and then the first few plain stops.
-func (s screen) needsSection(level brevity, stops int) cli.Section {
-	section := s.findingsSection("NEEDS YOU", s.NeedsUser, level)
-	for _, stop := range s.Stops[:stops] { // the agent's row says the rest
-		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(stop.Text))})
+// stopEntries returns the plain stops in two forms: alone, and with the commands that answer them. The agents' rows say
+// the rest.
+func (s screen) stopEntries() (alone, withCommands []cli.Entry) {
+	for _, stop := range s.Stops {
+		text := s.size.Wrap("  ", domain.Escape(stop.Text))
+		alone = append(alone, cli.Entry{Text: text})
+		withCommands = append(withCommands, cli.Entry{Text: text + s.remedyLines(stop)})
 	}
+	return alone, withCommands
+}
+
+// needsSection lists what needs the user, and then some plain stops.
+func (s screen) needsSection(level brevity, stops []cli.Entry) cli.Section {
+	section := s.findingsSection("NEEDS YOU", s.NeedsUser, level)
+	section.Entries = append(section.Entries, stops...)
 	section.IsUrgent = true
 	// Trouble with polling means that the rest of the screen may be out of date, so it is left out last.
 	if i := slices.IndexFunc(s.NeedsUser, func(f service.Finding) bool { return f.About == service.AboutPoller }); i >= 0 {

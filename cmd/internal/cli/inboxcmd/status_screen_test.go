@@ -22,7 +22,7 @@ func TestAFullScreenStillSaysThatPollsFail(t *testing.T) {
 	outage := service.Finding{About: service.AboutPoller, Text: "the server does not answer", Remedy: "wait"}
 	view := screen{env: cli.NewEnv(cli.Program{Getenv: func(string) string { return "" }}), size: cli.Size{Columns: 80, Rows: 24}}
 	view.NeedsUser = append(slices.Repeat([]service.Finding{ready}, 20), outage)
-	if text, dropped := view.size.Fit([]cli.Section{view.needsSection(gists, 0)}, ""); dropped == nil || !strings.Contains(text, outage.Text) {
+	if text, dropped := view.size.Fit([]cli.Section{view.needsSection(gists, nil)}, ""); dropped == nil || !strings.Contains(text, outage.Text) {
 		t.Errorf("the screen is:\n%s", text)
 	}
 }

@@ -142,3 +142,40 @@ func TestMailThatIsWakingItsSessionIsNotShownAsHeld(t *testing.T) {
 		}
 	}
 }
+
+// Rules: LOG-6.2
+func TestShortJSONIsOneHarmlessLineWithItsLastBracket(t *testing.T) {
+	long := strings.Repeat("é", 200)
+	for payload, want := range map[string]string{
+		`{"repo":"web","ok":false}`:  `{"repo":"web","ok":false}`,
+		`["a",1]`:                    `["a",1]`,
+		"{\n  \"a\": 1\n}\n":         `{ "a": 1 }`,
+		`{"a":"x\ny\u001b[2J"}`:      `{"a":"x\ny\u001b[2J"}`,
+		"{\"a\":\"\u009b2J\u202e\"}": `{"a":"\u009b2J\u202e"}`,
+		`{"ab":"` + long + `"}`:      `{"ab":"` + long[:152] + "…}",
+		`["` + long + `"]`:           `["` + long[:158] + "…]",
+		`"{\"a\":1}"`:                "",
+		"17":                         "",
+	} {
+		if got := ShortJSON([]byte(payload)); got != want {
+			t.Errorf("ShortJSON(%q) = %q, want %q", payload, got, want)
+		}
+	}
+}
+
+// Rules: LOG-6.2, ASK-3.4
+func TestOnlyScreensShowJSONAndTitles(t *testing.T) {
+	entry := Entry{Event: Event{Kind: Woken, Items: []int64{1, 2, 3}}, Mail: []Mail{
+		{ID: 1, Queue: "ci", Text: `{"ok":false}`, JSON: `{"ok":false}`},
+		{ID: 2, Queue: "todo", Text: "Add tests\n\nDo only this.", Title: "Add tests"},
+		{ID: 3, Queue: "notes", Text: `{"a":1}`},
+	}}
+	const format = `was woken by an item in ci (mail 1: %s), an item in todo (mail 2: %s) and an item in notes (mail 3: "{\"a\":1}")`
+
+	if got, want := entry.Sentence(), fmt.Sprintf(format, `"{\"ok\":false}"`, `"Add tests Do only this."`); got != want {
+		t.Errorf("a pipe gets\n%s, want\n%s", got, want)
+	}
+	if got, want := entry.ScreenSentence(), fmt.Sprintf(format, `{"ok":false}`, `"Add tests"`); got != want {
+		t.Errorf("a screen gets\n%s, want\n%s", got, want)
+	}
+}

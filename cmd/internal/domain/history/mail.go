@@ -10,6 +10,10 @@ type Mail struct {
 	Queue string // empty if the inbox no longer has the item
 	Text  string // the text of a message or of news; for other items, a summary of the payload
 
+	// Only screens use these, in place of Text (LOG-6.2).
+	Title string // of a checklist's task
+	JSON  string // the beginning of a payload that has nothing to sum it up; see [ShortJSON]
+
 	// These describe a message.
 	From, To string
 	Re       int64 // the message that it answers
