@@ -45,6 +45,7 @@ func chapters() []chapter {
 			{"transactions", "Publish from Go in your own database transaction"},
 			{"python", "Publish and consume from Python"},
 			{"workers", "Run workers in production: settings, order and deploys"},
+			{"go-service", "A Go service on PostgreSQL: traces, metrics, probes and tests"},
 		}},
 		{"Operate", []guide{
 			{"postgres", "Share an inbox on PostgreSQL: poolers, migrations, failovers"},
