@@ -69,7 +69,9 @@ func isTested(topic string, block fence) bool {
 	case "yaml":
 		return isConfiguration(block) || topic == "sources" // the latter in internal/config
 	case "go":
-		return slices.Contains([]string{"go", "transactions", "workers"}, topic) // internal/test/librarytest
+		return slices.Contains([]string{"go", "go-service", "transactions", "workers"}, topic) // internal/test/librarytest
+	case "sql":
+		return topic == "go-service" // internal/test/librarytest
 	case "py":
 		return topic == "python" || topic == "webhooks" // python/tests/test_guides.py
 	case "json":
