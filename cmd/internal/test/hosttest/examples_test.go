@@ -80,6 +80,26 @@ func TestClaudeChatExampleSendsEachPromptOnce(t *testing.T) {
 	r.hadTurns("PROMPT-first", "PROMPT-cut", "PROMPT-last")
 }
 
+// A subagent in the background would let the model answer before it has heard from it.
+func TestClaudeChatExampleAnswersAfterItsSubagent(t *testing.T) {
+	t.Parallel()
+	r := newRun(t, claude{})
+	start, submit, answers := r.claudeChat()
+
+	r.model.expect(step{calls: []call{claude{}.errand()}})
+	submit("a", "PROMPT-first")
+	defer start("worker.txt").kill()
+	r.until("the prompt is done", func() bool { return r.tundish("list", "prompts", "--unacked") == "" })
+
+	const delegationID = "call_1"
+	if heard := r.model.last().result(delegationID); !strings.Contains(heard, reply) {
+		t.Errorf("the model has answered without the subagent's findings, after: %s", heard)
+	}
+	if got, want := answers(), "a true "+reply; got != want {
+		t.Errorf("the answers are %q, want %q", got, want)
+	}
+}
+
 // codexChat installs the example for Codex. It returns its worker's variables, and a thread that has had PROMPT-first.
 func (r *run) codexChat() (env []string, thread string) {
 	r.example("codex_outbox.py")
