@@ -24,7 +24,8 @@ func (w *Worktree) exceptionsAmong(ctx context.Context, names []string) (map[str
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(copies)
+	defer func() { _ = os.RemoveAll(copies) }() // git does not read a leftover
+
 	for name, content := range w.ignoreFiles {
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(copies, name)), 0o700); err != nil {
 			return nil, err
