@@ -24,7 +24,7 @@ func chapters() []chapter {
 		{"Start", []guide{
 			{"what-is-tundish", "When you need it, and what its terms mean"},
 			{"install", "Install and uninstall; systems and builds"},
-			{"getting-started", "Connect your agents: a build, a review, the morning"},
+			{"getting-started", "Connect your agents; send an event and a prompt; follow a build"},
 			{"queues", "Publish and subscribe; retries, dead letters and replay"},
 			{"outbox", "Push prompts to agents' sessions reliably"},
 		}},
