@@ -157,17 +157,17 @@ func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, re
 	} else {
 		response.Result = json.RawMessage(domain.JSON(result))
 	}
-	s.write(ctx, response)
+	if err := s.conn.Write(ctx, response); err != nil {
+		s.endAfterFailedWrite(err)
+	}
 }
 
-// write writes a message. If that fails, it closes the connection, which ends the server.
-func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
-	if err := s.conn.Write(ctx, message); err != nil {
-		s.mu.Lock()
-		s.writeErr = err
-		s.mu.Unlock()
-		_ = s.conn.Close()
-	}
+// endAfterFailedWrite closes the connection, which ends the server with that error.
+func (s *methodServer) endAfterFailedWrite(err error) {
+	s.mu.Lock()
+	s.writeErr = err
+	s.mu.Unlock()
+	_ = s.conn.Close()
 }
 
 // typedMethod adapts a function with typed parameters to a method, which validates and decodes

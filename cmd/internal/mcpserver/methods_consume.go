@@ -3,15 +3,12 @@ package mcpserver
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -152,7 +149,7 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 	s.jobs[job] = result
 	s.mu.Unlock()
 
-	s.notify(ctx, "handle", jobRow{
+	s.notify("handle", jobRow{
 		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key, Payload: document(d.Payload),
 		CreatedAt: d.CreatedAt.Unix(), ExpiresAt: max(d.ExpiresAt.Unix(), 0), Attempt: d.Attempt,
 	})
@@ -162,7 +159,7 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 			return err
 		case <-cancelled:
 			cancelled = nil
-			s.notify(ctx, "abort", map[string]int64{"job": job})
+			s.notify("abort", map[string]int64{"job": job})
 			continue
 		case <-s.conn.inputEnded:
 		case <-s.conn.stopped:
@@ -175,8 +172,18 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 	}
 }
 
-func (s *methodServer) notify(ctx context.Context, method string, params any) {
-	s.write(ctx, &jsonrpc.Request{Method: method, Params: json.RawMessage(domain.JSON(params))})
+// notify writes a notification. It encodes the whole message itself, because package jsonrpc takes encoded
+// parameters, and would scan a job's payload once more.
+func (s *methodServer) notify(method string, params any) {
+	notification := struct {
+		Version string `json:"jsonrpc"`
+		Method  string `json:"method"`
+		Params  any    `json:"params"`
+	}{"2.0", method, params}
+
+	if err := s.conn.writeFrame([]byte(domain.JSON(notification) + "\n")); err != nil {
+		s.endAfterFailedWrite(err)
+	}
 }
 
 type finishInput struct {
