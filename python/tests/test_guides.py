@@ -113,11 +113,23 @@ def test_workers_finish_their_jobs_after_sigterm(home: pathlib.Path) -> None:
             assert box.job(item).states == {"new-issues": "done"}
 
 
+def systemd_unit(home: pathlib.Path) -> dict[str, str]:
+    """Return the settings of the guide's unit for outbox run."""
+    (text,) = blocks("docs/guides/maintenance.md", "ini needs systemd")
+    return dict(re.findall(r"(?m)^(\w+)=(.*)", text.replace("%h", str(home)).replace("%I", "outbox run")))
+
+
+def test_systemd_unit_restarts_after_a_crash(tmp_path: pathlib.Path) -> None:
+    """Go exits with 2 after a panic, as tundish does for an invalid configuration. So no code may prevent a restart."""
+    unit = systemd_unit(tmp_path)
+    assert unit["Restart"] == "on-failure"
+    assert not {"RestartPreventExitStatus", "SuccessExitStatus"} & unit.keys()
+
+
 @pytest.mark.long
 def test_systemd_unit_finishes_its_send_after_sigterm(home: pathlib.Path) -> None:
     """The test stands in for systemd, which signals only the main process under KillMode=mixed."""
-    (text,) = blocks("docs/guides/maintenance.md", "ini needs systemd")
-    unit = dict(re.findall(r"(?m)^(\w+)=(.*)", text.replace("%h", str(home)).replace("%I", "outbox run")))
+    unit = systemd_unit(home)
     assert unit["KillMode"] == "mixed"
 
     (home / ".local").symlink_to(home)
