@@ -19,7 +19,7 @@ import (
 )
 
 // A real worker and a real opencode serve.
-// Rules: OUT-15.11
+// Rules: OUT-14.9, OUT-15.11
 func TestWorkerDeliversToARealOpencode(t *testing.T) {
 	installed(t)
 	m := startModel(t)
@@ -30,6 +30,7 @@ func TestWorkerDeliversToARealOpencode(t *testing.T) {
 	t.Run("worker killed", b.workerKilled)
 	t.Run("server killed", b.serverKilled)
 	t.Run("server slow", b.serverSlow)
+	t.Run("given up", b.givenUp)
 	t.Run("wrong password", b.wrongPassword)
 }
 
@@ -200,6 +201,48 @@ func (b bench) serverSlow(t *testing.T) {
 	b.server.once(t, session, text, true)
 	if n := len(wire.passed()); n != 1 {
 		t.Errorf("%d prompts were posted", n)
+	}
+}
+
+// A prompt is given up during an outage. Its one try finds out whether the server has stored it.
+func (b bench) givenUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		isStored  bool
+		wantPosts int
+	}{
+		"never stored": {isStored: false, wantPosts: 3},
+		"stored":       {isStored: true, wantPosts: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const text = "The outage begins with this."
+			session := b.server.newSession(t)
+			o := b.outbox(t)
+			o.configure(t, 3)
+			o.run(t, "accept", "w", session, text)
+
+			wire := startWire(t, b.server.url)
+			beginOutage := func(n int) bool { return n == 1 && wire.isDown.CompareAndSwap(false, true) }
+			if c.isStored {
+				wire.losesAnswer = beginOutage
+			} else {
+				wire.losesPrompt = beginOutage
+			}
+			o.worker(t, wire.URL)
+			eventually(t, func() error {
+				if left := o.run(t, "list", "--json"); !strings.Contains(left, `"unverifiable"`) {
+					return fmt.Errorf("not given up: %s", left)
+				}
+				return nil
+			})
+
+			wire.isDown.Store(false)
+			o.run(t, "accept", "w", b.server.newSession(t), "The outage is over.")
+			o.drained(t) // within less than the five minutes before a second try
+			b.server.once(t, session, text, true)
+			if n := len(wire.passed()); n != c.wantPosts {
+				t.Errorf("%d prompts were posted, want %d", n, c.wantPosts)
+			}
+		})
 	}
 }
 

@@ -133,18 +133,24 @@ func (p programs) newOutbox(t *testing.T, env ...string) outbox {
 	t.Helper()
 	o := outbox{programs: p, dir: t.TempDir()}
 	o.env = append([]string{"HOME=" + o.dir, "PATH=" + os.Getenv("PATH")}, env...)
-	const config = `format: 1
+	o.configure(t, 1000)
+	return o
+}
+
+// configure writes the settings for the workers that start afterward.
+func (o outbox) configure(t *testing.T, maxVerifications int) {
+	t.Helper()
+	config := fmt.Sprintf(`format: 1
 outbox:
   lease_ttl: 2s
   tick: 200ms
   retry_backoff: 1s
   max_verify_backoff: 4s
-  max_verify_attempts: 1000
-`
+  max_verify_attempts: %d
+`, maxVerifications)
 	if err := os.WriteFile(filepath.Join(o.dir, "config.yml"), []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return o
 }
 
 func (o outbox) arguments(more ...string) []string {

@@ -10,6 +10,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -19,6 +20,7 @@ import (
 type wire struct {
 	*httptest.Server
 	target string
+	isDown atomic.Bool // no request passes
 
 	mu      sync.Mutex
 	prompts []string // bodies
@@ -45,6 +47,10 @@ func (w *wire) onAnswer(cut bool, strike func()) {
 }
 
 func (w *wire) ServeHTTP(out http.ResponseWriter, r *http.Request) {
+	if w.isDown.Load() {
+		panic(http.ErrAbortHandler)
+	}
+
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		panic(http.ErrAbortHandler)
