@@ -42,6 +42,14 @@ func (s *Service) recordGiveUp(workspace string) {
 	s.receiverOf(workspace).GaveUp()
 }
 
+// recordReview notes how many entries a review of the workspace has read.
+func (s *Service) recordReview(workspace string, entries int) {
+	now := s.clock.Elapsed()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.receiverOf(workspace).Reviewed(entries, now)
+}
+
 // beginPause notes that a given-up entry has got its try (OUT-14.8).
 func (s *Service) beginPause(e Entry) {
 	age, now := s.now().Sub(e.AcceptedAt), s.clock.Elapsed()

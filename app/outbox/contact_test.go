@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/evidence"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // The first answer after the start gives a try to the entries with an unknown outcome, also if the store fails then.
@@ -257,4 +259,148 @@ func (v *twoCheckVerifier) Verify(ctx, Entry) (Verdict, error) {
 		return VerdictInconclusive, &evidence.FirstMissError{Reason: errCut, Gap: gap}
 	}
 	return VerdictAbsent, nil
+}
+
+// Rules: OUT-14.9
+func TestCancellingDeliverOnceDoesNotCutATryShort(t *testing.T) {
+	bubble(t, func(r *rig) {
+		id := r.unverifiable(r.service(Options{}), "lost")
+		s := r.service(Options{Routes: []Route{{Verifier: &twoCheckVerifier{}}}, Config: Config{MaxVerifyAttempts: 1}})
+		_, err := s.SweepWorkspaceUnverifiable(r.Context(), "w")
+		r.must(err)
+
+		ctx, cancel := context.WithTimeout(r.Context(), time.Second)
+		defer cancel()
+		s.DeliverOnce(ctx, "w", "lost", r.peer.deliver)
+		if status := r.entry(s, id).Status; status != StatusPending {
+			r.Errorf("the absent prompt is %s, want pending", status)
+		}
+	})
+}
+
+// Rules: OUT-14.9
+func TestTheWaitForASecondCheckKeepsTheLeaseAndEndsWithTheDrain(t *testing.T) {
+	bubble(t, func(r *rig) {
+		id := r.unverifiable(r.service(Options{}), "lost")
+		config := Config{LeaseTTL: 3 * time.Second}
+		s := r.service(Options{Routes: []Route{{Verifier: &twoCheckVerifier{}}}, Config: config, Drain: time.Second})
+		r.accept(s, "healthy", "text")
+		stop := r.run(s)
+		wait(5 * time.Second)
+
+		defer r.run(r.service(Options{Config: config}))()
+		wait(15 * time.Second)
+		if status := r.entry(s, id).Status; status != StatusVerifying {
+			r.Errorf("during the wait, the prompt is %s, want verifying", status)
+		}
+
+		began := time.Now()
+		stop()
+		if took := time.Since(began); took > time.Second {
+			r.Errorf("the worker took %v to stop", took)
+		}
+
+		wait(time.Minute)
+		if left := r.left(s); left != 0 {
+			r.Errorf("%d prompts are left; want the other worker to take over the try", left)
+		}
+	})
+}
+
+// The new receiver's verdict absent is an answer, although it proves nothing about the prompt.
+// Rules: OUT-14.8, OUT-16.12
+func TestPromptsOfAnEarlierReceiverDoNotKeepTryingEachOther(t *testing.T) {
+	bubble(t, func(r *rig) {
+		const prompts, round = 3, 2
+		config := Config{Tick: time.Minute, MaxVerifyAttempts: round}
+		routeTo := func(receiver string) []Route {
+			return []Route{{Deliverer: Deliverer(r.peer.deliver), Receiver: receiver}}
+		}
+
+		earlier := r.service(Options{Routes: routeTo("old"), Config: config})
+		r.peer.refuse(Ambiguous(errCut))
+		for i := range prompts {
+			r.accept(earlier, fmt.Sprint(i), "text")
+			earlier.DeliverOnce(r.Context(), "w", fmt.Sprint(i), nil)
+		}
+		r.peer.refuse(nil)
+
+		var verifications atomic.Int32
+		s := r.service(Options{Routes: routeTo("new"), Config: config})
+		s.SetVerifier(func(ctx, string, string, Entry) Verdict {
+			verifications.Add(1)
+			return VerdictAbsent
+		})
+		defer r.runBy(s, nil)()
+
+		wait(day)
+		if got, sends := verifications.Load(), len(r.peer.all()); got > prompts*(round+1) || sends != 0 {
+			r.Errorf("%d verifications and %d sends; want a round and one try for each prompt, and no send", got, sends)
+		}
+	})
+}
+
+// errorReads is a store that counts the entries in error that are read from it.
+type errorReads struct {
+	storage.Outbox
+	entries atomic.Int64
+}
+
+func (s *errorReads) ViewOutbox(ctx ctx, fn func(storage.OutboxReader) error) error {
+	return s.Outbox.ViewOutbox(ctx, func(r storage.OutboxReader) error { return fn(errorReader{r, s}) })
+}
+
+type errorReader struct {
+	storage.OutboxReader
+	store *errorReads
+}
+
+func (r errorReader) Entries(query storage.EntryQuery) ([]Entry, error) {
+	entries, err := r.OutboxReader.Entries(query)
+	if query.Status == StatusError {
+		r.store.entries.Add(int64(len(entries)))
+	}
+	return entries, err
+}
+
+// Rules: OUT-14.9
+func TestReviewsReadFewPromptsEachSecondAndNoneThatCannotBeTried(t *testing.T) {
+	const rejected, seconds, perSecond = 1000, 30, 100
+	for name, c := range map[string]struct {
+		route              Route
+		minReads, maxReads int64
+	}{
+		"idempotent": {route: Route{Idempotent: true}, minReads: 2 * rejected, maxReads: 2*rejected + seconds*perSecond},
+		"plain":      {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(r *rig) {
+				store := &errorReads{Outbox: r.place.Open()}
+				s, err := New(Options{Store: store, Routes: []Route{c.route}, Config: Config{VerifyDelay: time.Millisecond, MaxVerifyAttempts: 1}})
+				r.must(err)
+
+				r.peer.refuse(Pointless(errCut))
+				for i := range rejected {
+					r.accept(s, fmt.Sprint(i), "text")
+					r.once(s, fmt.Sprint(i))
+				}
+
+				defer r.runBy(s, func(_ ctx, _, _ string, e Entry) error {
+					if e.Text == "lost" {
+						return Ambiguous(errCut)
+					}
+					return nil
+				})()
+				for i := range seconds {
+					r.accept(s, fmt.Sprint(i), "lost")
+					r.accept(s, "healthy", "text")
+					wait(time.Second)
+				}
+
+				if reads := store.entries.Load(); reads < c.minReads || reads > c.maxReads {
+					r.Errorf("%d prompts in error were read, want %d to %d", reads, c.minReads, c.maxReads)
+				}
+			})
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/evidence"
@@ -190,8 +191,12 @@ func (j *job) awaitVerdict(ctx context.Context) (Verdict, error) {
 		return verdict, err
 	}
 
-	j.sleep(ctx, miss.Gap)
-	return j.callVerifier(ctx)
+	select {
+	case <-time.After(miss.Gap):
+		return j.callVerifier(ctx)
+	case <-ctx.Done():
+		return verdict, err
+	}
 }
 
 // callVerifier returns the verdict of the route's verifier. The error explains an inconclusive

@@ -82,8 +82,14 @@ func (w *worker) tidy(ctx context.Context, found scanResult) {
 // (OUT-14.8). It leaves stale entries to checkStaleEntries.
 func (w *worker) review(ctx context.Context, workspace string) {
 	route := w.s.routeOrDefault(workspace)
+	if canTry := route.Verifier != nil || route.Ledger != nil || route.Idempotent; !canTry {
+		return
+	}
+
+	var entriesRead int
 	var hasStale bool
 	_, err := w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
+		entriesRead++
 		if outage.IsStale(e, w.s.now()) {
 			hasStale = hasStale || w.s.needsStaleCheck(route, e)
 			return Sweep{}, nil
@@ -110,6 +116,7 @@ func (w *worker) review(ctx context.Context, workspace string) {
 		return
 	}
 
+	w.s.recordReview(workspace, entriesRead)
 	if hasStale {
 		w.upkeep.staleChecks.start(ctx, workspace, func() { w.checkStaleEntries(ctx, workspace) })
 	}

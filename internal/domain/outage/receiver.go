@@ -14,6 +14,9 @@ const (
 	// reviewInterval is how long a worker may overlook a prompt that another has given up. It keeps a busy workspace
 	// from being reviewed after each delivery. No pause is shorter, so none that begins in a review ends before the next.
 	reviewInterval = minPause
+	// readsPerSecond is how many given-up prompts the reviews of a workspace may read on average. A review reads the
+	// rejected ones too, so without it the cost of a busy workspace would grow with their number.
+	readsPerSecond = 100
 )
 
 // Receiver is what one worker remembers of a workspace's receiver. It says when the worker must review the
@@ -22,13 +25,14 @@ const (
 // Times are those of a monotonic clock. The zero value is ready to use. It is not safe for concurrent use.
 type Receiver struct {
 	nextReview   time.Duration            // an earlier answer needs no review
+	restEnd      time.Duration            // an earlier answer gets none, even if a prompt is due
 	pauseEnds    map[string]time.Duration // by the id of the prompt
 	isLedgerDown bool
 }
 
 // Answered records a delivery or a clear verdict, and reports whether the workspace needs a review.
 func (r *Receiver) Answered(now time.Duration) (needsReview bool) {
-	if now < r.nextReview {
+	if now < max(r.nextReview, r.restEnd) {
 		return false
 	}
 
@@ -49,6 +53,11 @@ func (r *Receiver) Queried(isAnswered bool, now time.Duration) (needsReview bool
 	hasReturned := isAnswered && r.isLedgerDown
 	r.isLedgerDown = !isAnswered
 	return hasReturned && r.Answered(now)
+}
+
+// Reviewed records how many prompts a review has read. The more they were, the longer the next one must wait.
+func (r *Receiver) Reviewed(prompts int, now time.Duration) {
+	r.restEnd = now + time.Duration(prompts/readsPerSecond)*time.Second
 }
 
 // GaveUp records that the worker has given up a prompt, so that the next answer leads to a review.

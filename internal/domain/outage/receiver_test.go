@@ -36,6 +36,7 @@ func TestAnAnswerNeedsAReviewOnlyIfAPromptMayBeDue(t *testing.T) {
 		isFirstAnswer, hasGivenUp bool
 		sinceReview               time.Duration
 		pauseLeft                 time.Duration // at the last review
+		promptsRead               int           // likewise
 	}
 	check := table.Of(t, facts{sinceReview: time.Minute, pauseLeft: time.Hour}, func(f facts) bool {
 		const pause = 2 * time.Hour
@@ -45,6 +46,7 @@ func TestAnAnswerNeedsAReviewOnlyIfAPromptMayBeDue(t *testing.T) {
 		reviewedAt := pause - f.pauseLeft
 		if !f.isFirstAnswer {
 			r.Answered(reviewedAt)
+			r.Reviewed(f.promptsRead, reviewedAt)
 		}
 		if f.hasGivenUp {
 			r.GaveUp()
@@ -57,6 +59,10 @@ func TestAnAnswerNeedsAReviewOnlyIfAPromptMayBeDue(t *testing.T) {
 	check("a pause has ended", true, func(f *facts) { f.pauseLeft = time.Minute })
 	check("it had ended at the last review", false, func(f *facts) { f.pauseLeft = 0 })
 	check("the last review is five minutes old", true, func(f *facts) { f.sinceReview = 5 * time.Minute })
+	check("it read 100,000 prompts", false, func(f *facts) { f.promptsRead, f.sinceReview = 100_000, 999*time.Second })
+	check("a second has passed for each hundred", true, func(f *facts) { f.promptsRead, f.sinceReview = 100_000, 1000*time.Second })
+	check("a given-up prompt must wait for that too", false, func(f *facts) { f.promptsRead, f.hasGivenUp = 100_000, true })
+	check("a few prompts delay nothing", true, func(f *facts) { f.promptsRead, f.hasGivenUp, f.sinceReview = 99, true, 0 })
 }
 
 // Rules: OUT-14.4
