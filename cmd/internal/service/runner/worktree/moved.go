@@ -106,6 +106,12 @@ func (w *Worktree) markTracked(changes []commits.Change) {
 		if change.IsUntracked && w.movedFrom(change.Path) != "" {
 			w.wasTracked[change.Path] = true
 		}
+		if change.IsUntracked && !commits.IsWithin(change.Path, w.ignoredNow) {
+			w.wasUntracked[change.Path] = true
+		}
+		if change.IsIgnored && w.wasUntracked[change.Path] { // the runner has staged it, and a repair has since ignored it
+			delete(w.wasTracked, change.Path)
+		}
 		changes[i].WasTracked = w.wasTracked[change.Path] && w.uneditedOriginOf(change.Path, w.ignored) == ""
 	}
 }

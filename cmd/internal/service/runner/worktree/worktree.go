@@ -62,12 +62,13 @@ type Worktree struct {
 	trialIndex   string // empty until a message is tried
 
 	// These describe the last look at its work.
-	head       string           // the commit on which the index was staged
-	committed  []commits.Change // those of each commit from the baseline's to that one
-	edited     []string         // the spared files that differed from it
-	ignoredNow map[string]bool  // untracked files and folders
-	isIgnored  map[string]bool  // for each new file that was seen since the program last ran
-	wasTracked map[string]bool  // the paths to which the job has moved tracked files
+	head         string           // the commit on which the index was staged
+	committed    []commits.Change // those of each commit from the baseline's to that one
+	edited       []string         // the spared files that differed from it
+	ignoredNow   map[string]bool  // untracked files and folders
+	isIgnored    map[string]bool  // for each new file that was seen since the program last ran
+	wasTracked   map[string]bool  // the paths to which the job has moved tracked files
+	wasUntracked map[string]bool  // the files that the job has left untracked and not ignored, for the runner to stage
 }
 
 // ObstacleError says why the runner leaves the folder as it is.
@@ -210,6 +211,7 @@ func (w *Worktree) Begin(ctx context.Context) error {
 	w.skipped = skipped
 	w.tracked = knownFiles{}
 	w.wasTracked = map[string]bool{}
+	w.wasUntracked = map[string]bool{}
 	status, err := w.status(ctx)
 	if err != nil {
 		return err
