@@ -20,6 +20,9 @@ import (
 // commitRounds is how often the work of one try is offered to the hooks, which may reformat it the first time.
 const commitRounds = 2
 
+// leftOutBytes limits the names of left-out files in a job's note, which must also hold the commit and two excerpts.
+const leftOutBytes = 3000
+
 // committedJob is a job of a runner with --commit, through all the attempts for which the runner keeps it.
 type committedJob struct {
 	*runner
@@ -121,7 +124,7 @@ func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 		result = result.stoppedBy(context.Cause(ctx))
 	default:
 		result.fault = commits.ChangedNothing
-		result.state = strings.TrimSpace("nothing was changed " + j.noteLeftOut(outcome.work))
+		result.state = strings.TrimSpace("nothing was changed " + j.noteLeftOut(outcome.work, excerptBytes))
 		result.lastLines = cmp.Or(result.note, result.lastLines)
 	}
 	return result, j.explainLeftovers(err)
@@ -233,7 +236,7 @@ func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 		j.Note("job %d %s", j.ID, warning)
 		note += " " + domain.Truncate(warning, excerptBytes)
 	}
-	if warning := j.noteLeftOut(outcome.work); warning != "" {
+	if warning := j.noteLeftOut(outcome.work, leftOutBytes); warning != "" {
 		note += " " + warning
 	}
 	return strings.TrimSpace(note + "\n" + words)
@@ -241,7 +244,7 @@ func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 
 // noteLeftOut warns of the files that stay out of git although the job may need them, unless an earlier job has named
 // them (WORK-8.19). It returns words for the job's result, or "".
-func (j *committedJob) noteLeftOut(work worktree.Work) string {
+func (j *committedJob) noteLeftOut(work worktree.Work, maxBytes int) string {
 	known := commits.SetOf(j.leftOut)
 	names := slices.DeleteFunc(slices.Clone(work.Exposed), func(name string) bool { return known[name] })
 	if len(names) == 0 {
@@ -249,8 +252,9 @@ func (j *committedJob) noteLeftOut(work worktree.Work) string {
 	}
 
 	j.leftOut = append(j.leftOut, names...)
+	j.movedOut = append(j.movedOut, work.Moved...)
 	j.Note("these files stay out of this run's commits, because they are or were ignored: %s", listOf(names))
-	return "(left out as ignored: " + domain.Truncate(listOf(names), excerptBytes) + ")"
+	return "(left out as ignored: " + domain.Truncate(listWith(names, commits.SetOf(work.Moved)), maxBytes) + ")"
 }
 
 // setAside undoes the job's last try, and says where everything is. branch is empty if that has changed nothing.

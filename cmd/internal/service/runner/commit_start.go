@@ -146,13 +146,18 @@ func (r *runner) explain(err error, consequence string) error {
 }
 
 // listOf names the first few paths, and counts the rest.
-func listOf(paths []string) string {
+func listOf(paths []string) string { return listWith(paths, nil) }
+
+// listWith is like listOf, but it names each of the important paths, however many there are.
+func listWith(paths []string, isImportant map[string]bool) string {
 	const maxPathLength = 120
 	var names []string
-	for _, path := range paths[:min(len(paths), maxNamedPaths)] {
-		names = append(names, fmt.Sprintf("%.*q", maxPathLength, path))
+	for i, path := range paths {
+		if i < maxNamedPaths || isImportant[path] {
+			names = append(names, fmt.Sprintf("%.*q", maxPathLength, path))
+		}
 	}
-	if rest := len(paths) - maxNamedPaths; rest > 0 {
+	if rest := len(paths) - len(names); rest > 0 {
 		names = append(names, fmt.Sprintf("and %d more", rest))
 	}
 	return strings.Join(names, ", ")

@@ -89,6 +89,7 @@ type runner struct {
 	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
 	leftOut      []string // the files of which the user knows that they stay out of git
+	movedOut     []string // those among them that were tracked until a job moved them
 	undoneJob    int64    // the last job that was undone since the check has passed; 0 for none
 	pauseMessage int64    // the id of the message about the present pause; 0 for none
 

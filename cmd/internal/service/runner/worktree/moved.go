@@ -58,7 +58,8 @@ func (w *Worktree) possibleMoves(status commits.Status, work []commits.Change) (
 		isNamesake := removed[path.Base(name)] && !staged[name]
 		return isNamesake && (w.originOf(name, w.tracked) != "" || w.wasWrittenByJob(name))
 	})
-	renamed := w.untrackedIn(w.newlyIgnored(status), func(name string) bool { return !staged[name] && w.movedFrom(name) != "" })
+	newlyHidden := append(w.newlyIgnored(status), w.baseline.Exposed(status)...)
+	renamed := w.untrackedIn(newlyHidden, func(name string) bool { return !staged[name] && w.movedFrom(name) != "" })
 
 	mayBeRewritten := commits.SetOf(commits.RewrittenMoves(work, namesakes))
 	for _, file := range slices.Concat(namesakes, renamed) {

@@ -13,6 +13,7 @@ type Work struct {
 	Changes       []commits.Change
 	IsCommitted   bool     // the branch's last commit has all of it
 	Exposed       []string // the files that the job has moved, uncovered or staged, but that stay out because they are or were ignored
+	Moved         []string // those among them that may be the files which the work removes
 	DroppedCommit string   // the last of the job's own commits, if those have just been undone and their result is staged
 
 	spared  []commits.Change // the other differences between the baseline's commit and the index
@@ -49,7 +50,8 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 	uncommitted, _ := w.baseline.Split(status.Changes)
 	work.Changes, work.spared = w.baseline.Split(changes)
 	work.IsCommitted = len(uncommitted) == 0
-	work.Exposed = w.withIgnored(append(w.baseline.Exposed(status), w.possibleMoves(status, work.Changes)...))
+	work.Moved = w.possibleMoves(status, work.Changes)
+	work.Exposed = w.withIgnored(append(w.baseline.Exposed(status), work.Moved...))
 	work.ignored = append(status.Ignored, work.Exposed...)
 	return work, w.checkNames(ctx, w.baseline.Unconfirmed(status, changes))
 }
