@@ -43,7 +43,9 @@ func foldersOf(name string) []string {
 // MayStayTracked reports whether an exception to the ignore rules stays in git after an unstaged move to an ignored path.
 // With another name it is probably a backup, and a secret may be meant to leave git.
 func MayStayTracked(from, to string) bool {
-	return path.Base(from) == path.Base(to) && !suggestsSecret(path.Base(to))
+	base := path.Base(to)
+	isPlaceholder := base == ".gitkeep" || base == ".keep" || base == ".gitignore" // it keeps an empty folder in git
+	return path.Base(from) == base && (isPlaceholder || !suggestsSecret(base))
 }
 
 // RemovedNames returns the base names of the files that some staged work removes. It omits those that have only changed folders.

@@ -37,6 +37,9 @@ func TestBackupsAndSecretsLeaveGit(t *testing.T) {
 	check("it keeps its name", true, nil)
 	check("it is renamed", false, func(m *move) { m.to = "old/a.log.bak" })
 	check("its name suggests a secret", false, func(m *move) { m.from, m.to = "old/.env", ".env" })
+	for _, placeholder := range []string{".gitkeep", ".keep", ".gitignore"} {
+		check("it is a "+placeholder, true, func(m *move) { m.from, m.to = "old/"+placeholder, "new/"+placeholder })
+	}
 	check("only its new folder suggests one", true, func(m *move) { m.to = "auth/a.log" })
 }
 
