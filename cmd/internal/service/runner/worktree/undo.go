@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 )
@@ -45,9 +46,12 @@ func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (unfinished Un
 	}
 	unfinished.Branch = job.UnfinishedBranch(saved)
 
-	if unfinished.Place, err = w.restoreFiles(ctx, saved, work.Changes, job.UnfinishedName(saved)); err != nil {
+	moved := w.undoableMoves(work)
+	if unfinished.Place, err = w.restoreFiles(ctx, saved, slices.Concat(work.Changes, moved), job.UnfinishedName(saved)); err != nil {
 		return unfinished, err
 	}
+	w.removeEmptyFolders(moved)
+
 	if err := w.moveHead(ctx, w.head, w.baseline.Head); err != nil {
 		return unfinished, err
 	}
@@ -58,6 +62,33 @@ func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (unfinished Un
 	status, err := w.status(ctx)
 	w.baseline, unfinished.Uncovered = w.baseline.AfterUndoing(work.ignored, status)
 	return unfinished, err
+}
+
+// undoableMoves returns the unedited files that some work has moved to newly ignored paths, each with the entry of its old
+// path. Git restores that path, but would leave the moved file in the way of the next attempt.
+func (w *Worktree) undoableMoves(work Work) (moves []commits.Change) {
+	oldEntries := map[string]commits.Entry{}
+	for _, change := range work.Changes {
+		oldEntries[change.Path] = change.Old
+	}
+
+	for _, name := range work.Moved {
+		entry, isRestored := oldEntries[w.movedFrom(name)]
+		if isRestored && !w.wasIgnored(name, map[string]bool{".": false}) {
+			moves = append(moves, commits.Change{Path: name, Old: entry})
+		}
+	}
+	return moves
+}
+
+// removeEmptyFolders does so above some files that are gone, as git does above its own.
+func (w *Worktree) removeEmptyFolders(gone []commits.Change) {
+	for _, file := range gone {
+		folder := filepath.Dir(w.pathOf(file.Path))
+		for folder != w.Folder && os.Remove(folder) == nil {
+			folder = filepath.Dir(folder)
+		}
+	}
 }
 
 // restoreFiles undoes the changes that a commit has saved. Git finds each of their paths vacant, so it destroys nothing,
