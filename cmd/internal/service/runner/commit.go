@@ -243,7 +243,7 @@ func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 }
 
 // noteLeftOut warns of the files that stay out of git although the job may need them, unless an earlier job has named
-// them (WORK-8.19). It returns words for the job's result, or "".
+// them (WORK-8.19). It returns words for the job's result, or "". A list beyond maxBytes gives way to a short one.
 func (j *committedJob) noteLeftOut(work worktree.Work, maxBytes int) string {
 	known := commits.SetOf(j.leftOut)
 	names := slices.DeleteFunc(slices.Clone(work.Exposed), func(name string) bool { return known[name] })
@@ -254,7 +254,12 @@ func (j *committedJob) noteLeftOut(work worktree.Work, maxBytes int) string {
 	j.leftOut = append(j.leftOut, names...)
 	j.movedOut = append(j.movedOut, work.Moved...)
 	j.Note("these files stay out of this run's commits, because they are or were ignored: %s", listOf(names))
-	return "(left out as ignored: " + domain.Truncate(listWith(names, commits.SetOf(work.Moved)), maxBytes) + ")"
+
+	list := listWith(names, commits.SetOf(work.Moved))
+	if len(list) > maxBytes {
+		list = domain.Truncate(listOf(names), excerptBytes)
+	}
+	return "(left out as ignored: " + list + ")"
 }
 
 // setAside undoes the job's last try, and says where everything is. branch is empty if that has changed nothing.
