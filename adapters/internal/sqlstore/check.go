@@ -14,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -90,7 +89,7 @@ func (s *Store) warnOfEnvironment() {
 		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}
-	if atomicfile.Mounted(s.path) {
+	if s.isMountedAlone() {
 		s.opts.warn(s.mountWarning())
 	}
 	if platform.DiskFull(folder) {

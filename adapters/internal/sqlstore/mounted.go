@@ -17,12 +17,21 @@ var warnedOfMount sync.Map //nolint:gochecknoglobals // the warning is given onc
 
 // warnOfSetup implements [private.Store.WarnOfSetup].
 func (s *Store) warnOfSetup(_ context.Context, warn func(line string)) {
-	if !atomicfile.Mounted(s.path) {
+	if !s.isMountedAlone() {
 		return
 	}
 	if _, hasWarned := warnedOfMount.LoadOrStore(s.path, true); !hasWarned {
 		Options{Warn: warn}.warn(s.mountWarning())
 	}
+}
+
+// isMountedAlone reports whether the database is a mount point, while its log or the log's index is not. Some
+// containers mount all three files, which loses nothing.
+func (s *Store) isMountedAlone() bool {
+	if !atomicfile.Mounted(s.path) {
+		return false
+	}
+	return !atomicfile.Mounted(s.path+"-wal") || !atomicfile.Mounted(s.path+"-shm")
 }
 
 // mountWarning is for a database that is a mount point. SQLite keeps the latest commits in a log beside it,
