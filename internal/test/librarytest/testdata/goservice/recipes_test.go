@@ -86,8 +86,11 @@ func TestServiceShipsTracesCountsAndOutlastsAnOutage(t *testing.T) {
 	})
 
 	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}}
+	const callersTrace = "0123456789abcdef0123456789abcdef"
 	call := func(method, path string) (status int, body string) {
-		answer := must(client.Do(must(http.NewRequest(method, "http://"+listener.Addr().String()+path, nil))))
+		request := must(http.NewRequest(method, "http://"+listener.Addr().String()+path, nil))
+		request.Header.Set("traceparent", "00-"+callersTrace+"-0123456789abcdef-01")
+		answer := must(client.Do(request))
 		defer answer.Body.Close()
 		return answer.StatusCode, string(must(io.ReadAll(answer.Body)))
 	}
@@ -117,6 +120,9 @@ func TestServiceShipsTracesCountsAndOutlastsAnOutage(t *testing.T) {
 	request, job := byName["place order"].SpanContext(), byName["process orders"].Parent()
 	if !request.IsValid() || job.TraceID() != request.TraceID() || job.SpanID() != request.SpanID() {
 		t.Errorf("the job's parent is %v, and not the request %v", job, request)
+	}
+	if got := job.TraceID().String(); got != callersTrace {
+		t.Errorf("the job is in the trace %s, and not in that of the caller", got)
 	}
 
 	await(t, "the result to be stored", func() bool {
