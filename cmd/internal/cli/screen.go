@@ -125,38 +125,18 @@ func (size Size) Wrap(indent, text string) string { return size.WrapAfter(indent
 
 // WrapAfter is like Wrap, but the first line begins with head.
 func (size Size) WrapAfter(head, indent, text string) string {
-	return size.fill(head, indent, strings.Fields(text))
+	return size.fill(head, indent, strings.Fields(text), cellsOf)
 }
 
-// BreakLongLines breaks the lines that are too wide, even within a word, and continues them after indent. The terminal
-// would continue them in its first column, where somebody else's text could pass for a new entry.
-func (size Size) BreakLongLines(indent, text string) string {
-	const widestCharacter = 2
-	if size.Columns < len(indent)+widestCharacter {
-		return text
-	}
-
-	var b strings.Builder
-	for line := range strings.Lines(text) {
-		for cellsOf(strings.TrimSuffix(line, "\n")) > size.Columns {
-			fitting := truncateCells(line, size.Columns)
-			b.WriteString(fitting + "\n")
-			line = indent + line[len(fitting):]
-		}
-		b.WriteString(line)
-	}
-	return b.String()
-}
-
-// fill puts as many words on each line as fit.
-func (size Size) fill(head, indent string, words []string) string {
+// fill puts as many words on each line as fit. cells measures a text.
+func (size Size) fill(head, indent string, words []string, cells func(string) int) string {
 	var b strings.Builder
 	line := head
 	for _, word := range words {
 		switch {
 		case line == head:
 			line += word
-		case size.Columns > 0 && cellsOf(line)+1+cellsOf(word) > size.Columns:
+		case size.Columns > 0 && cells(line)+1+cells(word) > size.Columns:
 			b.WriteString(line + "\n")
 			line = indent + word
 		default:

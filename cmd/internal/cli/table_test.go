@@ -66,6 +66,8 @@ func TestColumnsStayAlignedWithWideCharacters(t *testing.T) {
 		"e\u0301":                    "e\u0301       x",
 		"\u0645\u200c\u0631":         "\u0645\u200c\u0631      x",
 		"\U0001f9d1\u200d\U0001f4bb": "\U0001f9d1\u200d\U0001f4bb      x",
+		"\U0001f44d\U0001f3fd":       "\U0001f44d\U0001f3fd      x",
+		"a\U0001f3fd":                "a\U0001f3fd     x",
 		"\u2705\u2713":               "\u2705\u2713     x",
 		"\U0001f195\u2b1c":           "\U0001f195\u2b1c    x",
 		"\U0001f5d1\ufe0f":           "\U0001f5d1\ufe0f      x",

@@ -37,7 +37,7 @@ func (size Size) WrapAdvice(head, indent, text string) string {
 		isInCommand = continuesCommand || beginsCommand(previous, word)
 		previous = word
 	}
-	return size.fill(head, indent, pieces)
+	return size.fill(head, indent, pieces, cellsOf)
 }
 
 func beginsCommand(previous, word string) bool {

@@ -180,11 +180,7 @@ func (l *logLayout) text(size cli.Size, entries []history.Entry) string {
 			text.WriteString(day + "\n")
 		}
 		head := fmt.Sprintf("%s%-*s  ", entry.At.Format(clock), l.nameWidth, agentOf(entry))
-		lines := size.WrapAfter(head, indent, entry.ScreenSentence())
-		if entry.HasJSON() {
-			lines = size.BreakLongLines(indent, lines)
-		}
-		text.WriteString(lines)
+		text.WriteString(size.WrapForeign(head, indent, entry.ScreenSentence()))
 	}
 	return text.String()
 }
