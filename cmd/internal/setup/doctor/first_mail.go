@@ -11,6 +11,7 @@ import (
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/setup"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 )
 
@@ -78,7 +79,32 @@ func (d *diagnosis) startAdvice(missing missingSession) string {
 	if !missing.host.ConnectsAtStart() {
 		advice += ", and type a first prompt"
 	}
+	if initLine := d.initLineIfUnhooked(missing.host); initLine != "" {
+		advice = missing.host.Title + " has no hook here, so first run " + initLine + "; then " + advice
+	}
 	return advice + "; to see the names of your sessions, run " + d.commandLine("agents")
+}
+
+// initLineIfUnhooked returns the call of init for a host that has no hook in the user's files or the project's, or else "".
+func (d *diagnosis) initLineIfUnhooked(agentHost host.Host) string {
+	place, err := d.deps.Place()
+	if err != nil {
+		return "" // checkHosts reports it
+	}
+	h, err := setup.FindHost(agentHost.Name)
+	if err != nil {
+		return "" // init cannot set it up
+	}
+
+	for _, at := range []settings.Place{place.ForUser(), place.ForProject()} {
+		if h.Path(at) == "" {
+			continue
+		}
+		if report := h.Check(at, settings.Expected{}); !report.Absent() {
+			return ""
+		}
+	}
+	return d.commandLine("init", agentHost.Name)
 }
 
 // unsendAdvice returns a further clause of a remedy, or "" if no message can be taken back.
