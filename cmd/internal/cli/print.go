@@ -93,7 +93,8 @@ func (env *Env) Warn(line string) { env.Note("%s", line) }
 // Print writes to buffered standard output, through EscapeForTerminal. Any error is returned by
 // Flush.
 func (env *Env) Print(format string, args ...any) {
-	_, _ = env.text.WriteString(env.EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...)))
+	text := env.EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...))
+	_, _ = fmt.Fprint(env.text, text) // WriteString would split a long text, and head may have gone before its second part
 }
 
 // ClearScreen clears the terminal, and moves the cursor to the top.
