@@ -47,17 +47,17 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
-		"read [Security](security.md) first":  "read Security (tundish docs security) first",
+		"read [Security](security.md) first":   "read Security (tundish docs security) first",
 		"[the\nsteps](upgrading.md#from-0110)": "the\nsteps (see \"From 0.11.0\" in tundish docs upgrading)",
-		"[its recipes](go.md#recipes)":        "its recipes (tundish docs go)",
-		"[Rules](../rules.md#the-outbox)":     "Rules (docs/rules.md in the repository)",
-		"![The page](../web.png)":             "Picture: The page (docs/web.png in the repository)",
-		"[jq](https://jqlang.org/manual/)":    "jq (https://jqlang.org/manual/)",
-		"[`Open`](../../open.go)":             "`Open` (open.go in the repository)",
-		"[not guaranteed](#not-guaranteed)":   "not guaranteed",
-		"[not always](#not-guaranteed)":       `not always (see "Not guaranteed")`,
-		"`f[T](x)`\n```go\ng[T](y)\n```":      "`f[T](x)`\n```go\ng[T](y)\n```",
-		"[ci#1] (failed)":                     "[ci#1] (failed)",
+		"[its recipes](go.md#recipes)":         "its recipes (tundish docs go)",
+		"[Rules](../rules.md#the-outbox)":      "Rules (docs/rules.md in the repository)",
+		"![The page](../web.png)":              "Picture: The page (docs/web.png in the repository)",
+		"[jq](https://jqlang.org/manual/)":     "jq (https://jqlang.org/manual/)",
+		"[`Open`](../../open.go)":              "`Open` (open.go in the repository)",
+		"[not guaranteed](#not-guaranteed)":    "not guaranteed",
+		"[not always](#not-guaranteed)":        `not always (see "Not guaranteed")`,
+		"`f[T](x)`\n```go\ng[T](y)\n```":       "`f[T](x)`\n```go\ng[T](y)\n```",
+		"[ci#1] (failed)":                      "[ci#1] (failed)",
 	} {
 		if got := rewriteLinks("reliability.md", page); got != want {
 			t.Errorf("offline(%q) = %q, want %q", page, got, want)
