@@ -186,7 +186,6 @@ func toString(value any) string {
 func placeholderHint(command string) string {
 	for word, meaning := range map[string]string{
 		" WHO ": "WHO is the agent that will read it", " WORKSPACE ": "WORKSPACE and SESSION name an agent's session",
-		" RECEIVER":    "RECEIVER is, for example, mail: or a URL",
 		"exec:PROGRAM": "PROGRAM gets each prompt on standard input, and gives it to the agent",
 	} {
 		if strings.Contains(command, word) {

@@ -36,6 +36,10 @@ func Publish(env *cli.Env) *cobra.Command {
 		Short: "Publish a JSON item to a queue and print its id",
 		Long: `Publish a JSON item to a queue and print its id once it is on disk.
 
+An agent gets the item if it subscribes to QUEUE, even later: see "tundish
+subscribe". "tundish show ID" says who has not pulled the item yet, and
+"tundish log" when an agent got it.
+
 Without JSON, or with -, the item is read from standard input. With --lines,
 each line is an item; invalid lines are reported and the others are stored.
 

@@ -35,6 +35,10 @@ func Subscribe(env *cli.Env) *cobra.Command {
 		Short: "Subscribe to a queue, or change the rules",
 		Long: `Add a subscriber to the subscription NAME, and print its rules.
 
+A subscription delivers the items of one queue, and you choose its NAME. WHO is
+an agent's name such as app.claude, a role, or any name under which a program
+pulls. An agent's hooks pull for it, once "tundish init" has installed them.
+
 --queue creates the subscription or replaces all its rules; omitted rules revert
 to their defaults. Filters and templates are jq over
 {id, queue, key, payload, created_at}.
@@ -134,7 +138,7 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 }
 
 func (f *subscribeFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a stable name, such as the agent's role")
+	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a stable name, such as app.claude or a role")
 	flags.StringVar(&f.queue, "queue", "", "create the subscription on this `QUEUE`, or replace its rules")
 	flags.StringVar(&f.filter, "filter", "", "a jq `EXPRESSION`; an item matches if any output is neither false nor null")
 	flags.StringVar(&f.selection, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")

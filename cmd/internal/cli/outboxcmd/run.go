@@ -32,15 +32,15 @@ func run(env *cli.Env) *cobra.Command {
 		Short: "Run the worker that delivers prompts",
 		Long: `Run the worker that delivers prompts, until interrupted.
 
-A route's SPEC is mail:, exec:PROGRAM, an http:// or https:// URL, opencode:URL
-or inbox:QUEUE. mail: sends each prompt as a message to the agent whose name is
-the prompt's session. GLOB limits a route to matching workspaces. PROGRAM runs
-without a shell. Its arguments are split at spaces; only on Windows can double
-quotes join them. The first matching route wins, and --deliver takes precedence
-over the configuration. Its routes have no verifier, ledger or order, so the
-worker warns if they override one that has. Prompts without a route wait. To
-give each prompt a turn of its own in opencode, configure a route with
-"order: turns".
+A route's SPEC names the receiver: mail:, exec:PROGRAM, an http:// or https://
+URL, opencode:URL or inbox:QUEUE. mail: sends each prompt as a message to the
+agent whose name is the prompt's session. GLOB limits a route to matching
+workspaces. PROGRAM runs without a shell. Its arguments are split at spaces;
+only on Windows can double quotes join them. The first matching route wins, and
+--deliver takes precedence over the configuration. Its routes have no verifier,
+ledger or order, so the worker warns if they override one that has. Prompts
+without a route wait. To give each prompt a turn of its own in opencode,
+configure a route with "order: turns".
 
 When piped, --once prints four counts. "sent" and "verified" count sends and
 verifications, including those that have failed. "delivered" counts the prompts
@@ -67,7 +67,7 @@ signal twice.`,
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
 	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs monitoring")
-	cmd.Flags().BoolVar(&flags.once, "once", false, "process one due entry of each lane, print counts and exit")
+	cmd.Flags().BoolVar(&flags.once, "once", false, "try the next due prompt of each session, print counts and exit")
 	env.AddJSON(cmd)
 	err := cmd.RegisterFlagCompletionFunc("log-level", cobra.FixedCompletions([]cobra.Completion{"debug", "info", "warn", "error"}, cobra.ShellCompDirectiveNoFileComp))
 	if err != nil {

@@ -125,7 +125,7 @@ func (s *Survey) workerStep(e outbox.Entry, text string) Step {
 	if s.RouteOf(e.WorkspaceID).Exists {
 		return step(text+":", "run")
 	}
-	return step(text+", in your own service or with the workspace's RECEIVER:", "run", "--deliver", "RECEIVER")
+	return step(text+", in your own service or with the workspace's RECEIVER, such as mail: for an agent, or a URL:", "run", "--deliver", "RECEIVER")
 }
 
 // fullSessionSteps is for a session that refuses new prompts.
