@@ -114,15 +114,15 @@ for work in box.close, drop, lambda: None:
 # Rules: PY-3.2
 def test_fork_needs_no_lock_that_was_held(run: Run, command: Command) -> None:
     code = """
-held, released = threading.Event(), threading.Event()
+held, (wait, release) = threading.Event(), os.pipe()
 def hold():
     with tundish._child.starting(), child.lock:
         held.set()
-        released.wait()
+        os.read(wait, 1)
 threading.Thread(target=hold, daemon=True).start()
 held.wait()
 join(start_worker(lambda: box.publish("q", "fork")))
-released.set()
+os.write(release, b".")
 """
     run(code + ENDING)
     assert payloads(command) == ["before", "fork", "after"]

@@ -176,6 +176,19 @@ def test_forgotten_box(path: pathlib.Path, command: Command) -> None:
         wait_until(lambda: gone(pid))
 
 
+# Rules: PY-3.1
+def test_closed_box_keeps_no_descriptor(path: pathlib.Path, command: Command) -> None:
+    code = """
+before = os.listdir('/dev/fd')
+for n in range(3):
+    with box:
+        box.publish('q', 'x' * 5000)
+assert os.listdir('/dev/fd') == before
+"""
+    done = python(code, path)
+    assert (done.stderr, done.returncode) == ("", 0)
+
+
 # Rules: PY-5.2
 def test_program_of_a_user_install(tmp_path: pathlib.Path, path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """As after pip install --user, where PATH lacks its folder."""

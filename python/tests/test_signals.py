@@ -87,6 +87,26 @@ at = left = 0
 
 
 # Rules: PY-3.5
+def test_signal_handler_publishes_while_a_box_looks_for_inherited_children(path: pathlib.Path) -> None:
+    code = """
+def handler():
+    kept.append(box._core.interrupting())
+    tundish._run._wait(kept[-1].publish('q', 'handler', None, None, None, None, None))
+kept = []
+box.publish('q', 0)
+while left <= 0:
+    left = at = at + 1
+    kept.clear()
+    sys.setprofile(step)
+    tundish._child.forget_inherited()
+    sys.setprofile(None)
+print(at > 5)
+"""
+    done = python(STEP + code, path)
+    assert (done.stdout, done.stderr, done.returncode) == ("True\n", "", 0)
+
+
+# Rules: PY-3.5
 def test_signal_handler_uses_the_box(path: pathlib.Path, command: Command) -> None:
     """The signal comes at every third step of a publish, also while that holds a lock."""
     code = """

@@ -7,7 +7,6 @@ import collections
 import contextlib
 import json
 import os
-import queue
 import select
 import subprocess
 import threading
@@ -21,6 +20,7 @@ from ._here import can_wait
 from ._launch import Launch
 from ._notes import pass_on
 from ._pipe import Pipe, close_now, input_pipe
+from ._requests import Requests
 
 try:
     import fcntl
@@ -67,7 +67,7 @@ class Child(Owned):
         self.ended = False
         self.checked = False  # its version is right
         self.said: collections.deque[str] = collections.deque(maxlen=5)
-        self.requests: queue.SimpleQueue[tuple[int, bytes] | None] = queue.SimpleQueue()
+        self.requests = Requests()
         (stdin, self.to), (out, stdout), (err, stderr) = input_pipe(), os.pipe(), os.pipe()
         self.out, self.err = Pipe(out), Pipe(err)
         if fcntl and hasattr(fcntl, "F_SETPIPE_SZ"):
@@ -80,11 +80,12 @@ class Child(Owned):
         except BaseException:
             for pipe in (self.to, self.out, self.err):
                 pipe.close()
+            self.requests.close()
             raise
         finally:
             for fd in (stdin, stdout, stderr):
                 close_now(fd)
-        _children.add(self)
+        _children[id(self)] = self
         self.noting = self._thread(self._notes)
         self.writing = self._thread(self._write)
         self.reading = self._thread(self._read)  # which joins the others
@@ -132,6 +133,7 @@ class Child(Owned):
         """Leave the child to the process that started it. This one is a fork."""
         for pipe in (self.to, self.out, self.err):
             pipe.close()
+        self.requests.forget()
         self.process.returncode = 0  # it is not a child of this process
         self.ended = True
 
@@ -155,6 +157,7 @@ class Child(Owned):
                 break  # the child has ended, which the reader notices too
         with self.lock:
             self.to.close()
+        self.requests.close()
 
     def _read(self) -> None:
         line = bytearray()
@@ -234,7 +237,7 @@ class Single(Owned):
         pipe = subprocess.PIPE
         with starting():
             process = self.process = self.launch.start(self.program, pipe, pipe, pipe)
-            _children.add(self)
+            _children[id(self)] = self
         with process:
             assert process.stdin and process.stdout
             with contextlib.suppress(BrokenPipeError):
@@ -278,7 +281,7 @@ def _settle(future: Future[Any], answer: dict[str, Any]) -> None:
         future.set_result(answer.get("result"))
 
 
-_children: weakref.WeakSet[Child | Single] = weakref.WeakSet()
+_children: weakref.WeakValueDictionary[int, Child | Single] = weakref.WeakValueDictionary()  # by id
 _start_locks: dict[int, threading.RLock] = {}  # by process id
 
 
@@ -292,11 +295,16 @@ def starting() -> threading.RLock:
     return _start_locks.get(pid) or _start_locks.setdefault(pid, threading.RLock())
 
 
+def _all_children() -> list[Child | Single]:
+    """Return a snapshot. A loop over the collection would fail if a signal handler started a child meanwhile."""
+    return [child for reference in _children.valuerefs() if (child := reference())]
+
+
 def forget_inherited() -> None:
     """Let go of the children of the process that this one is a fork of."""
-    for child in list(_children):
+    for child in _all_children():
         if child.inherited:
-            _children.discard(child)
+            _children.pop(id(child), None)
             child.forget()
 
 
@@ -307,7 +315,7 @@ def _forked() -> None:
 
 def _close_all() -> None:
     forget_inherited()
-    for child in list(_children):
+    for child in _all_children():
         child.close()
 
 

@@ -39,14 +39,14 @@ class Pipe:
         while True:
             if self.polls:
                 self._wait(select.POLLIN)
-            if not self._is_usable():
+            if not self.is_usable():
                 return b""
             with contextlib.suppress(BlockingIOError):
                 return os.read(self.fd, CHUNK)
 
     def write(self, data: bytes | memoryview) -> int:
         """Write at least one byte, and return their number. Raise OSError if either end is closed."""
-        while self._is_usable():
+        while self.is_usable():
             try:
                 return os.write(self.fd, data)
             except BlockingIOError:
@@ -62,7 +62,8 @@ class Pipe:
         else:
             close_now(fd)
 
-    def _is_usable(self) -> bool:
+    def is_usable(self) -> bool:
+        """Report whether the pipe is open, and belongs to this process."""
         return self.fd >= 0 and self.owner == os.getpid()
 
     def _is_at(self, fd: int) -> bool:
@@ -73,7 +74,7 @@ class Pipe:
             return False
 
     def _wait(self, event: int) -> None:
-        if not self._is_usable():
+        if not self.is_usable():
             return
         poller = select.poll()
         poller.register(self.fd, event)
@@ -88,7 +89,7 @@ class Socket(Pipe):
     """A pipe whose reader sees its end when the owner closes it, even while a fork in C holds a copy."""
 
     def close(self) -> None:
-        if self._is_usable():
+        if self.is_usable():
             with contextlib.suppress(OSError):  # the reader has ended, or a sandbox forbids the call
                 end = _socket.socket(_socket.AF_UNIX, _socket.SOCK_STREAM, 0, self.fd)
                 try:
