@@ -41,8 +41,12 @@ class Pipe:
                 self._wait(select.POLLIN)
             if not self.is_usable():
                 return b""
-            with contextlib.suppress(BlockingIOError):
+            try:
                 return os.read(self.fd, CHUNK)
+            except BlockingIOError:
+                continue
+            except OSError:  # uWSGI closes all descriptors before it reloads
+                return b""
 
     def write(self, data: bytes | memoryview) -> int:
         """Write at least one byte, and return their number. Raise OSError if either end is closed."""
@@ -89,7 +93,7 @@ class Socket(Pipe):
     """A pipe whose reader sees its end when the owner closes it, even while a fork in C holds a copy."""
 
     def close(self) -> None:
-        if self.is_usable():
+        if self.is_usable() and self._is_at(self.fd):
             with contextlib.suppress(OSError):  # the reader has ended, or a sandbox forbids the call
                 end = _socket.socket(_socket.AF_UNIX, _socket.SOCK_STREAM, 0, self.fd)
                 try:
@@ -102,12 +106,28 @@ class Socket(Pipe):
 def input_pipe() -> tuple[int, Pipe]:
     """Return a descriptor for a child's standard input, and our end of it."""
     if sys.platform == "win32":  # it has no forks
-        theirs, ours = os.pipe()
-        return theirs, Pipe(ours)
+        return _plain_pipe()
+    try:
+        reader, writer = _socket.socketpair()
+    except OSError:  # a sandbox may forbid sockets
+        return _plain_pipe()
 
-    reader, writer = _socket.socketpair()
     reader.setblocking(True)  # even after socket.setdefaulttimeout
+    _enlarge(reader, _socket.SO_RCVBUF)
+    _enlarge(writer, _socket.SO_SNDBUF)
     return reader.detach(), Socket(writer.detach())
+
+
+def _plain_pipe() -> tuple[int, Pipe]:
+    theirs, ours = os.pipe()
+    return theirs, Pipe(ours)
+
+
+def _enlarge(end: _socket.socket, buffer: int) -> None:
+    """Let a socket's buffer hold at least as much as a pipe. On macOS it has 8 KiB, which slows large requests."""
+    with contextlib.suppress(OSError):  # a sandbox may forbid the calls
+        if end.getsockopt(_socket.SOL_SOCKET, buffer) < CHUNK:
+            end.setsockopt(_socket.SOL_SOCKET, buffer, CHUNK)
 
 
 def close_now(fd: int) -> None:
