@@ -111,9 +111,9 @@ func (f screenForm) counterSentences(batch inbox.Batch) (sentences []string) {
 		add("%s of %s %s not acked; to see %s, run %s", humanize.Count(n, "earlier item"), name, agree(n, "is", "are"),
 			agree(n, "it", "them"), f.commandLine("list", queue, "--unacked", "--subscription", name))
 	}
-	if n := status.Counts.Parked; n > 0 {
-		add("%s of %s failed on every attempt; to see the dead jobs, run %s", humanize.Count(n, "job"), name,
-			f.commandLine("list", queue, "--dead", "--subscription", name))
+	if n := status.Counts.Parked; n > 0 { // it includes jobs that were unparked, acked or canceled since (PULL-7.1)
+		add("%s of %s failed on every attempt earlier; to see whether %s still dead, run %s", humanize.Count(n, "job"), name,
+			agree(n, "it is", "they are"), f.commandLine("list", queue, "--dead", "--subscription", name))
 	}
 	if n := status.Counts.Errors; n > 0 {
 		add("%s skipped %s on which its filter failed; to see why, run %s", name, humanize.Count(n, "item"),
