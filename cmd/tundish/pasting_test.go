@@ -73,7 +73,7 @@ func offeredScripts(page string) []string {
 	}
 
 	prose := regexp.MustCompile("(?ms)^```.*?^```$").ReplaceAllString(page, "")
-	command := regexp.MustCompile(`^(tundish|make|go|git|gh|pip|rm|curl|psql)\s`)
+	command := regexp.MustCompile(`^(\w+=\S* )*(tundish|make|go|git|gh|pip|rm|curl|psql|sh|python3|claude|codex|copilot|opencode)\s`)
 	for _, code := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(prose, -1) {
 		if command.MatchString(code[1]) {
 			scripts = append(scripts, code[1])
@@ -87,7 +87,7 @@ func offeredScripts(page string) []string {
 func pasteHazard(script string) string {
 	unquoted, expanded := splitByQuoting(withoutHereDocuments(script))
 	for _, hazard := range []struct{ name, text, pattern string }{
-		{"a comment", unquoted, `(^|[\s;])#`},
+		{"a comment", unquoted, `(^|[\s;&|])#`},
 		{"a pattern that may match nothing", unquoted, `[*?]|\[\S`},
 		{"a word that zsh replaces with a program's path", unquoted, `\s=\S`},
 		{"a reference to the shell's history", expanded, `![^\s=]`},
@@ -100,7 +100,8 @@ func pasteHazard(script string) string {
 	return ""
 }
 
-// withoutHereDocuments drops the bodies of here-documents, which are data.
+// withoutHereDocuments drops the bodies of here-documents, which are data. If a "<<" has no end, it began none, and
+// nothing is dropped.
 func withoutHereDocuments(script string) string {
 	start := regexp.MustCompile(`<<-?\s*['"]?(\w+)`)
 	var kept strings.Builder
@@ -117,6 +118,10 @@ func withoutHereDocuments(script string) string {
 		if found := start.FindStringSubmatch(line); found != nil {
 			delimiter = found[1]
 		}
+	}
+
+	if delimiter != "" {
+		return script
 	}
 	return kept.String()
 }
@@ -143,6 +148,9 @@ func TestPasteHazardsAreFound(t *testing.T) {
 		`tundish send a 'see #1' "and #2"`:         false,
 		"cat <<'END'\n# a * b\nEND\ndate":          false,
 		"cat <<'END'\ntext\nEND\ndate # now":       true,
+		"cat <<<text\ndate # now":                  true,
+		"echo 'a << b'\ndate # now":                true,
+		"date &# now":                              true,
 		"rm tundish*.1":                            true,
 		`find . -name 'tundish*.1' -o -name \*`:    false,
 		"tundish --db postgres://h/app?schema=a":   true,
@@ -162,8 +170,8 @@ func TestPasteHazardsAreFound(t *testing.T) {
 }
 
 func TestOfferedScriptsAreFound(t *testing.T) {
-	page := "Run `make a`, not `--b`.\n```sh needs cron\nc\n```\n```console\n$ d \\\n  e\noutput\n$ f\n```\n```go\n`go g`\n```\n"
-	if got, want := offeredScripts(page), []string{"c\n", "d \\\n  e\n", "f\n", "make a"}; !slices.Equal(got, want) {
+	page := "Run `make a` or `A=1 claude h`, not `--b`.\n```sh needs cron\nc\n```\n```console\n$ d \\\n  e\noutput\n$ f\n```\n```go\n`go g`\n```\n"
+	if got, want := offeredScripts(page), []string{"c\n", "d \\\n  e\n", "f\n", "make a", "A=1 claude h"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
