@@ -63,7 +63,7 @@ func openGuide(t *testing.T, b build, page string) (guide, []fence) {
 }
 
 // TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes follows the README and Getting started. Any other subscription would make
-// doctor fail, once an item has waited in it for an hour.
+// doctor fail, once an item has waited in it for an hour, and status would report any other queue at once.
 func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
 	g := newGuide(t, builds[0])
 	var mail strings.Builder
@@ -85,6 +85,11 @@ func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
 				}
 			}
 		}
+
+		// These stand in the text, because they ask the reader before they delete.
+		for _, purge := range regexp.MustCompile("`(tundish purge \\w+)`").FindAllStringSubmatch(string(text), -1) {
+			g.must(t, "sh", "-c", purge[1]+" --yes")
+		}
 	}
 
 	inOrder := regexp.MustCompile(`(?s)What are you working on\?.*"service":"web".*Run the tests again\.`)
@@ -93,6 +98,9 @@ func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
 	}
 	if got := g.must(t, "sh", "-c", "tundish subscriptions --jq .subscription"); got != "mail:app.claude\nmail:fixer\n" {
 		t.Errorf("the subscriptions are\n%s", got)
+	}
+	if got := g.must(t, "sh", "-c", "tundish status --human"); strings.Contains(got, "NEEDS YOU") {
+		t.Errorf("status says\n%s", got)
 	}
 }
 
