@@ -53,11 +53,12 @@ type Result struct {
 	Roles    []string  `json:"roles,omitempty"` // SQL that makes roles for a database on a server
 }
 
-// IsDatabaseHealthy reports whether the database was checked, and nothing is wrong with it or its place.
+// IsDatabaseHealthy reports whether the database was checked, and nothing about it or its place is wrong or in doubt.
 func (r Result) IsDatabaseHealthy() bool {
 	isChecked := slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.About == "database" && f.State == settings.Good })
 	return isChecked && !slices.ContainsFunc(r.Findings, func(f Finding) bool {
-		return f.State == settings.Bad && slices.Contains([]string{"database", "schema", "file system", "permissions", "locks", "server"}, f.About)
+		mayBeWrong := f.State == settings.Bad || f.State == settings.Unknown
+		return mayBeWrong && slices.Contains([]string{"database", "schema", "file system", "permissions", "locks", "server"}, f.About)
 	})
 }
 
