@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 )
@@ -81,11 +82,12 @@ func (w *Worktree) undoableMoves(work Work) (moves []commits.Change) {
 	return moves
 }
 
-// removeEmptyFolders does so above some files that are gone, as git does above its own.
+// removeEmptyFolders does so above some files that are gone, as git does above its own. os.Remove would also delete
+// a file that git has restored under such a folder's name.
 func (w *Worktree) removeEmptyFolders(gone []commits.Change) {
 	for _, file := range gone {
 		folder := filepath.Dir(w.pathOf(file.Path))
-		for folder != w.Folder && os.Remove(folder) == nil {
+		for folder != w.Folder && syscall.Rmdir(folder) == nil {
 			folder = filepath.Dir(folder)
 		}
 	}
