@@ -113,7 +113,7 @@ func TestLogLeavesOutAStopForWhichAMessageStands(t *testing.T) {
 	s.say("I have asked you.")
 
 	for _, command := range []string{"tundish status", "tundish log 2>&1"} {
-		screen := o.onTerminal(command)
+		screen := strings.Join(strings.Fields(o.onTerminal(command)), " ") // the user's name decides where lines break
 		o.wantAll(screen, "Drop legacy_id?")
 		o.wantNone(screen, "has waited for you")
 	}

@@ -21,7 +21,7 @@ func TestUpgradeKeepsWhyAnItemOrAPromptWaits(t *testing.T) {
 				"outbox list": "the agent has not finished its turn",
 			}
 			if notesLongTurns := filepath.Base(filepath.Dir(f.path)) != "0.11.0"; notesLongTurns {
-				wanted["outbox status --human"] = "The turn has lasted at least an hour"
+				wanted["outbox status --human"] = "the agent's turn has lasted at least an hour"
 			}
 
 			for command, want := range wanted {
