@@ -63,9 +63,10 @@ SERVICE = """
 import logging, sys, tundish
 from concurrent.futures import ThreadPoolExecutor
 logging.basicConfig(format="%(name)s %(levelname)s %(message)s")
+db, config = sys.argv[1:]
 with ThreadPoolExecutor(4) as pool:
-    list(pool.map(lambda n: tundish.publish("q", n, db=sys.argv[1]), range(4)))
-with tundish.open(sys.argv[1]) as box:
+    list(pool.map(lambda n: tundish.publish("q", n, db=db, config=config), range(4)))
+with tundish.open(db, config=config) as box:
     box.consume("jobs", lambda job: box.close(), queue="q")
 """
 
@@ -76,9 +77,11 @@ def test_mounted_file_is_logged_once_for_all_boxes(path: pathlib.Path, command: 
         pytest.skip("this user cannot mount files in a namespace")
     mounted = path.with_name("jobs.db")
     mounted.touch()
+    config = path.with_name("c.yml")  # in the namespace the user is root, whose own configuration must stay out of this
+    config.write_text("format: 1\n")
 
-    mount_and_run = 'mount --bind "$1" "$2" && exec "$3" -c "$4" "$2"'
-    arguments = [str(path), str(mounted), sys.executable, SERVICE]
+    mount_and_run = 'mount --bind "$1" "$2" && exec "$3" -c "$4" "$2" "$5"'
+    arguments = [str(path), str(mounted), sys.executable, SERVICE, str(config)]
     service = ["unshare", "-rm", "sh", "-c", mount_and_run, "sh", *arguments]
     log = subprocess.run(service, capture_output=True, text=True, timeout=60, check=True).stderr
 
