@@ -86,7 +86,7 @@ func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
 			}
 		}
 
-		// These stand in the text, because they ask the reader before they delete.
+		// The pages give purge in a sentence and not in a block, because it asks before it deletes.
 		for _, purge := range regexp.MustCompile("`(tundish purge \\w+)`").FindAllStringSubmatch(string(text), -1) {
 			g.must(t, "sh", "-c", purge[1]+" --yes")
 		}

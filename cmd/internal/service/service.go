@@ -38,8 +38,8 @@ const (
 	// Server is a process that serves concurrent calls. Its notes for the user refer to an option
 	// as an argument of the call, such as "wait", and not as the flag "--wait".
 	Server
-	// Library is like Server, for a process that stands in for the Go library in a program of another language.
-	// Its consumers start a job as soon as that library's do, and cost as much while they are idle (RPC-6.4).
+	// Library is like Server, but for tundish rpc, which the Python package and other clients use as their library.
+	// Its consumers start a job as soon as those of the Go library do, and cost as much while they are idle (RPC-6.4).
 	Library
 )
 
