@@ -91,10 +91,16 @@ func (w *Worktree) undoableMoves(work Work) (moves []commits.Change) {
 
 	for _, name := range work.Moved {
 		entry, isRemovedFile := removed[w.originOf(name, w.tracked)]
+		if !isRemovedFile || !w.wasVacant(name) {
+			continue
+		}
 
-		// The user's file can get the identity of a removed namesake, if the job moves it and an editor then replaces it.
-		mayBeUsers := w.movedFrom(name) == "" && hasVanished[path.Base(name)]
-		if isRemovedFile && w.wasVacant(name) && !mayBeUsers {
+		// A removed file's inode can pass to another file of the same name, which then looks like an edited move. So an
+		// edited file stays if it may be the user's, or a new file in one of the user's ignored folders.
+		isUnedited := w.movedFrom(name) != ""
+		mayBeUsers := hasVanished[path.Base(name)]
+		isInOldFolder := w.inventory.paths[path.Dir(name)]
+		if isUnedited || !mayBeUsers && !isInOldFolder {
 			moves = append(moves, commits.Change{Path: name, Old: entry})
 		}
 	}
