@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/redact"
+	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/lib/workdir"
 )
@@ -40,13 +43,27 @@ func parseCommand(text string) (command, error) {
 			Code: domain.Invalid, Text: "exec: splits the command at each space that is not between double quotes",
 			Remedy: `quote the whole path, as in exec:"C:\Program Files\send.exe" --now`,
 		}
-	case len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
+	case len(words) > 1 && (strings.ContainsAny(words[0][:1], "\"'") || slices.ContainsFunc(words, leavesQuoteOpen)):
 		return command{}, &domain.Error{
 			Code: domain.Invalid, Text: "exec: splits the command at each space, even between quotation marks",
 			Remedy: "write the command into a script, and give its path",
 		}
 	}
+
+	// A program that gets "|" as an argument may exit with 0, although the prompt has gone nowhere (SURE-3.1).
+	if problem := shellsyntax.Problem(words); problem != "" {
+		return command{}, &domain.Error{
+			Code: domain.Invalid, Text: redact.Text(problem),
+			Remedy: "write the command into a script, and name that instead, as in exec:sh script.sh",
+		}
+	}
 	return command{words, workdir.Current()}, nil
+}
+
+// leavesQuoteOpen reports whether a word begins with a quotation mark that it does not close.
+func leavesQuoteOpen(word string) bool {
+	beginsWithQuote := strings.HasPrefix(word, `"`) || strings.HasPrefix(word, "'")
+	return beginsWithQuote && strings.Count(word, word[:1]) == 1
 }
 
 // name returns the name of the program for errors, without its arguments.

@@ -33,7 +33,7 @@ func TestTheProgramGetsTheEntry(t *testing.T) {
 	run := func(ctx context.Context, e outbox.Entry) seen {
 		t.Helper()
 		file := filepath.Join(t.TempDir(), "seen")
-		if err := self(t, "record", file, "", "$HOME", "*", `"a`, `b"`, "x;y").Deliver(ctx, mine(e)); err != nil {
+		if err := self(t, "record", file, "", "$x", "*", `"a"`, "it's", "x;y").Deliver(ctx, mine(e)); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(file)
@@ -49,7 +49,7 @@ func TestTheProgramGetsTheEntry(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	got := run(ctx, entry)
-	if want := []string{"$HOME", "*", `"a`, `b"`, "x;y"}; !slices.Equal(got.Args, want) {
+	if want := []string{"$x", "*", `"a"`, "it's", "x;y"}; !slices.Equal(got.Args, want) {
 		t.Errorf("arguments %q, want %q", got.Args, want)
 	}
 	if got.Stdin != string(line)+"\n" || strings.Count(got.Stdin, "\n") != 1 {
@@ -213,6 +213,20 @@ func TestCommandMustNameAProgram(t *testing.T) {
 		for _, err := range []error{err, verr, lerr} {
 			if domain.CodeOf(err) != domain.Invalid {
 				t.Errorf("%q: %v", command, err)
+			}
+		}
+	}
+}
+
+// Rules: SURE-3.1, OUT-15.1
+func TestShellSyntaxIsRefusedForEachKindOfProgram(t *testing.T) {
+	for _, command := range []string{"tee -a log | agent", "agent $TUNDISH_SESSION", "cat >>got", "ssh box ~/receive", "agent --name 'my bot'"} {
+		_, deliverer := New(command)
+		_, verifier := NewVerifier(Kind, command)
+		_, ledger := NewLedger(command)
+		for _, err := range []error{deliverer, verifier, ledger} {
+			if err == nil || !strings.Contains(err.Error(), "write the command into a script") {
+				t.Errorf("%s: got %v, want a refusal that names the remedy", command, err)
 			}
 		}
 	}

@@ -30,5 +30,6 @@
 // A ledger's program gets the first four variables, and prints the state of that attempt,
 // or nothing. Both must exit with 0.
 //
-// Each program runs in the folder that was the working folder at the call of its constructor.
+// Each program runs in the folder that was the working folder at the call of its constructor. It
+// runs without a shell, so the constructors refuse shell syntax, such as a pipe or a variable.
 package deliverexec

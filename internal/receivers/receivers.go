@@ -17,8 +17,6 @@ import (
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/redact"
-	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/lib/workdir"
@@ -62,8 +60,8 @@ func (r receivers) Check(form, rest string) (warning string, err error) {
 	return "", err
 }
 
-// checkProgram returns a warning if the program of a command cannot be run, or if the command needs a
-// shell. Otherwise it returns "". It splits the command as the deliverer does.
+// checkProgram returns a warning if the program of a command cannot be run. Otherwise it returns "".
+// It splits the command as the deliverer does.
 func checkProgram(command string, allowQuotes bool) (warning string) {
 	program, words := "", win.SplitCommand(command, allowQuotes)
 	if len(words) > 0 {
@@ -72,7 +70,7 @@ func checkProgram(command string, allowQuotes bool) (warning string) {
 	if _, err := exec.LookPath(program); err != nil {
 		return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err))
 	}
-	return redact.Text(shellsyntax.Warning(words))
+	return ""
 }
 
 // Deliverer implements [routes.Receivers].

@@ -11,16 +11,26 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Warning returns a warning about the first argument that only a shell would understand, or "". words
-// are the program and its arguments. The script of a shell or another interpreter gets none.
+// Warning returns what [Problem] finds, with its remedy, or "".
 func Warning(words []string) string {
+	problem := Problem(words)
+	if problem == "" {
+		return ""
+	}
+	return problem + "; put the command into a script"
+}
+
+// Problem describes the first argument that only a shell would understand, or returns "". words are the
+// program and its arguments. The script of a shell or another interpreter is no problem. Nor is an operator
+// in the middle of a word, because addresses and patterns have those.
+func Problem(words []string) string {
 	if len(words) < 2 || slices.Contains([]string{"cmd", "powershell", "pwsh"}, programName(words[0])) {
 		return ""
 	}
-	syntax := regexp.MustCompile("^([0-9&]?>|<[^>]*$|\\||&&?$|;$|~/|`)|\\$(\\(|\\{?[A-Z_]{2})")
+	syntax := regexp.MustCompile("^([0-9&]?>|<[^>]*$|\\||&$|~/|`)|^\\S*(;|\\||&&)$|\\$(\\(|\\{?[A-Z_]{2})")
 	for at := 1; at < len(words); at++ {
 		if syntax.MatchString(words[at]) && !scriptFollows(words[:at]) {
-			return fmt.Sprintf("%s runs without a shell, so it gets %q as an argument, just as it is written; put the command into a script",
+			return fmt.Sprintf("%s runs without a shell, so it gets %q as an argument, just as it is written",
 				domain.Shorten(words[0]), domain.Shorten(words[at]))
 		}
 	}

@@ -88,6 +88,7 @@ func TestOutboxNamesAnInvalidSetting(t *testing.T) {
 	}{
 		{"{lease_ttl: 1s}", outbox.Options{}, "outbox.lease_ttl"},
 		{"{routes: [{deliver: 'smtp:ann'}]}", outbox.Options{}, "outbox.routes[0].deliver"},
+		{"{routes: [{deliver: 'exec:tee log | agent'}]}", outbox.Options{}, "write the command into a script"},
 		{"{routes: [{deliver: 'http://127.0.0.1:1'}]}", outbox.Options{}, "TUNDISH_DELIVER_TOKEN"},
 		{"{}", outbox.Options{Store: struct{ storage.Outbox }{}}, "Options.Store"},
 	} {
