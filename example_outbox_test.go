@@ -81,7 +81,7 @@ func backend(prompts *outbox.Service) http.Handler {
 		return append([]outbox.Entry{}, entries...), err // so that an empty list is [], and not null
 	})
 	handle("POST /{workspace}/{session}/{id}/retry", func(r *http.Request, workspace, session string) (any, error) {
-		options := outbox.RetryOptions{Ask: true, Resend: r.FormValue("resend") == "yes"}
+		options := outbox.RetryOptions{Resend: r.FormValue("resend") == "yes"}
 		result, err := prompts.RetryWith(r.Context(), workspace, session, r.PathValue("id"), options)
 		return result.String(), err // updated, not found, busy, or not in error
 	})

@@ -143,11 +143,10 @@ func TestRetryVerifiesAnUnknownOutcomeFirst(t *testing.T) {
 		err      error
 		status   string
 	}{
-		"verifier":            {true, RetryOptions{Ask: true}, nil, StatusVerifying},
-		"verifier, resend":    {true, RetryOptions{Ask: true, Resend: true}, nil, StatusPending},
-		"no verifier":         {false, RetryOptions{Ask: true}, ErrFateUnknown, StatusError},
-		"no verifier, resend": {false, RetryOptions{Ask: true, Resend: true}, nil, StatusPending},
-		"a program":           {false, RetryOptions{}, nil, StatusPending},
+		"verifier":            {true, RetryOptions{}, nil, StatusVerifying},
+		"verifier, resend":    {true, RetryOptions{Resend: true}, nil, StatusPending},
+		"no verifier":         {false, RetryOptions{}, ErrFateUnknown, StatusError},
+		"no verifier, resend": {false, RetryOptions{Resend: true}, nil, StatusPending},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {

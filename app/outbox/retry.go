@@ -13,9 +13,6 @@ import (
 type RetryOptions struct {
 	// Resend sends an entry with an unknown outcome again. It may arrive twice.
 	Resend bool
-	// Ask makes the retry fail with ErrFateUnknown if the entry's outcome is unknown and nothing
-	// can verify it, so that the caller can ask a person. Resend overrides this.
-	Ask bool
 }
 
 // ErrFateUnknown reports that a retry was refused because it could deliver the entry twice.
@@ -29,8 +26,8 @@ var ErrFateUnknown error = &domain.Error{
 //
 // If the entry's outcome is unknown, the worker verifies it first. The calling process needs no
 // verifier for that. The exception is an entry whose Reason is "no verifier": if this Service has
-// none either, the entry is sent again and may arrive twice. To rule that out, call
-// [Service.RetryWith] with Ask.
+// none either, the error is [ErrFateUnknown]. Let a person look at the session, and then call
+// [Service.Dismiss], or [Service.RetryWith] with Resend.
 func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) (RetryResult, error) {
 	return s.RetryWith(ctx, workspaceID, sessionID, id, RetryOptions{})
 }
@@ -55,7 +52,7 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 			return nil
 		}
 
-		next, _, err := policy.Next(entry, outbox.Retried{Resend: o.Resend, Ask: o.Ask}, s.now())
+		next, _, err := policy.Next(entry, outbox.Retried{Resend: o.Resend}, s.now())
 		switch {
 		case errors.Is(err, outbox.NeedsConfirmation):
 			return ErrFateUnknown

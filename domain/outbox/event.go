@@ -40,10 +40,10 @@ type (
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}
-	// Retried is a person's request to send an entry in error again.
+	// Retried is a person's request to send an entry in error again. Without Resend, it is refused
+	// with NeedsConfirmation if the outcome is unknown and nothing can verify it.
 	Retried struct {
 		Resend bool // send it even if its outcome is unknown
-		Ask    bool // refuse with NeedsConfirmation if the outcome is unknown and nothing can verify it
 	}
 	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, which is a
 	// recheck of such entries.

@@ -3,7 +3,8 @@ package outbox
 import "time"
 
 // onRetried moves an entry out of error at a person's request, and resets its counts. An unknown
-// outcome is verified first if that is possible, unless the person asks to resend.
+// outcome is verified first, unless the person asks to resend. If nothing can verify it, only
+// such a request is accepted.
 //
 // The worker may have a verifier that this process lacks. So the worker decides, unless it has
 // already reported that it has none.
@@ -13,13 +14,13 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	}
 	mustResolve := e.Unknown && !ev.Resend
 	canResolve := p.canResolveUnknown() || e.Reason != ReasonNoVerifier
-	if mustResolve && !canResolve && ev.Ask {
+	if mustResolve && !canResolve {
 		return e, Store, NeedsConfirmation
 	}
 
 	e.Attempts, e.VerifyAttempts, e.TransientFails = 0, 0, 0
 	e.LastError, e.Reason = "", ""
-	if mustResolve && canResolve {
+	if mustResolve {
 		setStage(&e, StatusVerifying, time.Time{})
 		return e, Store, nil
 	}

@@ -77,17 +77,13 @@ func TestRetryVerifiesAnUnknownOutcomeUnlessToldToResend(t *testing.T) {
 	run(t, []row{
 		{"known", policy(), known, Retried{}, also(again, dueNow), Store, nil},
 		{"known, to be sent again", policy(verifiable), known, Retried{Resend: true}, also(again, dueNow), Store, nil},
-		{"known, to be asked about", policy(), known, Retried{Ask: true}, also(again, dueNow), Store, nil},
-		{"known, with a verifier", policy(verifiable), known, Retried{Ask: true}, also(again, dueNow), Store, nil},
-		{"unknown", policy(), doubted(reason(ReasonNoVerifier)), Retried{}, forced, Store, nil},
-		{"unknown, to be asked about", policy(), doubted(reason(ReasonNoVerifier)), Retried{Ask: true}, nil, Store, NeedsConfirmation},
+		{"known, with a verifier", policy(verifiable), known, Retried{}, also(again, dueNow), Store, nil},
+		{"unknown, and nothing can verify it", policy(), doubted(reason(ReasonNoVerifier)), Retried{}, nil, Store, NeedsConfirmation},
 		{"unknown, only the worker has a verifier", policy(), doubted(), Retried{}, verify, Store, nil},
-		{"unknown, only the worker has a verifier, to be asked about", policy(), doubted(), Retried{Ask: true}, verify, Store, nil},
-		{"unknown, to be sent again", policy(), doubted(), Retried{Resend: true, Ask: true}, forced, Store, nil},
+		{"unknown, to be sent again", policy(), doubted(reason(ReasonNoVerifier)), Retried{Resend: true}, forced, Store, nil},
 		{"unknown, with a verifier", policy(verifiable), doubted(), Retried{}, verify, Store, nil},
-		{"unknown, with a verifier, to be asked about", policy(verifiable), doubted(), Retried{Ask: true}, verify, Store, nil},
 		{"unknown, with a verifier, to be sent again", policy(verifiable), doubted(), Retried{Resend: true}, forced, Store, nil},
-		{"unknown, idempotent", policy(idempotent), doubted(), Retried{Ask: true}, verify, Store, nil},
+		{"unknown, idempotent", policy(idempotent), doubted(), Retried{}, verify, Store, nil},
 		{"unknown, idempotent, to be sent again", policy(idempotent), doubted(), Retried{Resend: true}, forced, Store, nil},
 	})
 	var rows []row

@@ -239,11 +239,11 @@ func (w *world) stray() {
 
 // retry is a person who may confirm to send again.
 func (w *world) retry() {
-	ev := Retried{Resend: w.yes("resend"), Ask: w.yes("ask")}
+	ev := Retried{Resend: w.yes("resend")}
 	if _, err := w.tell(func(*Ledger) Event { return ev }); err != nil || w.e.Status == StatusVerifying {
 		return
 	}
-	if w.doubt && !ev.Resend && (ev.Ask || w.p.Verifiable || w.p.Idempotent) {
+	if w.doubt && !ev.Resend {
 		w.t.Fatal("sent again without a word")
 	}
 	if w.doubt {

@@ -234,7 +234,7 @@ func (s *server) unpark(ctx context.Context, f form) error {
 
 func (s *server) retry(ctx context.Context, f form) error {
 	defer s.ForgetSurvey()
-	done, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), outbox.RetryOptions{Resend: f.Get("resend") != "", Ask: true})
+	done, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), outbox.RetryOptions{Resend: f.Get("resend") != ""})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
 		const warning = "Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice."

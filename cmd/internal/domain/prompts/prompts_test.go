@@ -182,7 +182,7 @@ func TestAdviceThatCanSendASecondCopySaysSo(t *testing.T) {
 		for _, step := range d.Steps {
 			var event outbox.Event = outbox.Unparked{}
 			if slices.Contains(step.Command, "retry") {
-				event = outbox.Retried{Ask: true, Resend: slices.Contains(step.Command, "--resend")}
+				event = outbox.Retried{Resend: slices.Contains(step.Command, "--resend")}
 			} else if !slices.Contains(step.Command, "unpark") {
 				continue
 			}
