@@ -96,10 +96,17 @@ type trackedConn struct {
 }
 
 // Write implements [net.Conn]. A write that fails before its first byte leaves maybeSent as it was.
+//
+// After the first byte, Write reports no error. A server may answer and hang up without reading the
+// whole body, and the transport would then return the failed write instead of that answer. If there
+// is no answer, reading fails too (OUT-15.10).
 func (c *trackedConn) Write(p []byte) (int, error) {
 	c.maybeSent.Store(true)
 	n, err := c.Conn.Write(p)
 	c.sent = c.sent || n > 0
 	c.maybeSent.Store(c.sent)
+	if c.sent {
+		return len(p), nil
+	}
 	return n, err
 }
