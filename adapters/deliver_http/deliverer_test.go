@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 )
@@ -43,6 +44,48 @@ func TestEntryIsPostedOnceAsJSONWithItsKey(t *testing.T) {
 	d := deliverer(t, server.URL+"/a/b?c=d", Options{Token: func() (string, error) { return "t0ken", nil }})
 	if err := d.Deliver(t.Context(), mine(sample())); err != nil || requests != 1 {
 		t.Errorf("%d requests, %v", requests, err)
+	}
+}
+
+// Rules: OUT-15.8
+func TestARepeatAfterAnUnknownOutcomeHasTheSameBody(t *testing.T) {
+	bodies := make(chan string, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // a short body fails the comparison
+		bodies <- string(body)
+		w.WriteHeader(http.StatusGatewayTimeout)
+	}))
+	defer server.Close()
+	d := deliverer(t, server.URL, Options{})
+
+	policy := outbox.Policy{Config: outbox.DefaultConfig(), Idempotent: true}
+	policy.Config.MaxVerifyAttempts = 2
+	entry, now := sample(), time.Now()
+	entry.Status, entry.Attempts, entry.AttemptNo, entry.FailedNo = outbox.StatusPending, 1, 1, 1
+	apply := func(event outbox.Event) {
+		t.Helper()
+		now = now.Add(time.Hour)
+		var err error
+		if entry, _, err = policy.Next(entry, event, now); err != nil {
+			t.Fatalf("%T: %v", event, err)
+		}
+	}
+	send := func() (body string) {
+		t.Helper()
+		apply(outbox.StageOut{Token: "token", Deliverer: Kind})
+		err := d.Deliver(t.Context(), mine(entry))
+		apply(outbox.Settled{Token: "token", AttemptNo: entry.AttemptNo, Outcome: outbox.UnknownOutcome, Err: err.Error()})
+		return <-bodies
+	}
+
+	first := send()
+	for repeat := 1; repeat <= 3; repeat++ {
+		if repeat == 3 { // the worker has given up
+			apply(outbox.Retried{})
+		}
+		if body := send(); body != first {
+			t.Errorf("repeat %d has the body\n%s\nwant\n%s", repeat, body, first)
+		}
 	}
 }
 

@@ -7,6 +7,8 @@
 // stored the entry. Redirects are not followed. A proxy is never used, whatever the environment
 // says, because it could read the prompts and respond in the receiver's place.
 //
+// A send that repeats one with an unknown outcome has the same body.
+//
 // An error before the first byte of the request, including one in connecting or in the TLS
-// handshake, is transient. An error after it is ambiguous.
+// handshake, is transient. An error after it is ambiguous, unless the receiver has sent a status.
 package deliverhttp
