@@ -31,8 +31,9 @@ t outbox list
 
 t subscribe slow --as ann --queue logs --filter '.payload as $log | all(range(300); $log | test("[a-z]{20}[0-9]") | not)'
 head -c 20000 /dev/zero | tr '\0' x | t publish logs --raw
+# A fast machine would finish the filter within the default time of a hook.
 for _ in 1 2 3; do
-	echo '{"hook_event_name":"PostToolBatch"}' | t pull --due --as ann --hook claude-code
+	echo '{"hook_event_name":"PostToolBatch"}' | t pull --due --as ann --hook claude-code --timeout 100ms
 done
 t status
 
