@@ -64,11 +64,11 @@ func TestCancelStopsOnlyJobsThatHaveYetToRun(t *testing.T) {
 			equal(t, key, cancel(s.Inbox, key), want)
 		}
 		equal(t, "a second cancel", cancel(s.Inbox, "waiting"), "0")
-		equal(t, "the dedupe id is in use", must(s.Publish(t.Context(), later)).Duplicate, true)
+		equal(t, "the reminder is a duplicate", must(s.Publish(t.Context(), later)).Duplicate, false)
 		close(finish)
 		time.Sleep(2 * time.Minute)
 		stop()
-		equal(t, "handled", handled, []string{"done", "reused", "dead", "retrying", "running", "kept"})
+		equal(t, "handled", handled, []string{"done", "reused", "dead", "retrying", "running", "kept", "waiting"})
 		equal(t, "the job that was running", must(s.JobByKey(t.Context(), "orders", "running")).State("s"), tundish.JobDone)
 		equal(t, "damage", must(s.Check(t.Context())), nil)
 		_, err := s.Cancel(t.Context(), "orders", "")

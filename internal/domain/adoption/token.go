@@ -1,0 +1,28 @@
+package adoption
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// minRandomLength is the length of the text that crypto/rand.Text returns, which may grow.
+const minRandomLength = 26
+
+// Token returns the token of a row that is added at a Unix second. random is a result of crypto/rand.Text. The time
+// comes first, which keeps the inbox's index of dedupe ids in order.
+func Token(now int64, random string) string { return fmt.Sprintf("%x-%s", now, random) }
+
+// TimeOfToken returns the Unix second at which a row was added, or 0 if its token is damaged.
+func TimeOfToken(token string) int64 {
+	digits, _, _ := strings.Cut(token, "-")
+	seconds, _ := strconv.ParseInt(digits, 16, 64)
+	return seconds
+}
+
+// IsToken reports whether a dedupe id is the token of a row, and not an id that a publisher has chosen.
+func IsToken(id string) bool {
+	_, random, _ := strings.Cut(id, "-")
+	isBase32 := strings.Trim(random, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") == ""
+	return TimeOfToken(id) > 0 && len(random) >= minRandomLength && isBase32
+}
