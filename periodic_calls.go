@@ -2,38 +2,57 @@ package tundish
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
+
+	"github.com/tundish-go/tundish/domain"
 )
 
 // periodicCalls is what the running calls of PublishEvery on one inbox share. The zero value is ready for
 // use, and safe for concurrent use.
 type periodicCalls struct {
 	mu      sync.Mutex
-	running map[periodicName]int // the number of calls
-	isTaken bool                 // a call is using the database
-	waiting []chan struct{}      // each is closed when its call may use the database
+	running map[periodicName]*periodicCall // the latest call
+	isTaken bool                           // a call is using the database
+	waiting []chan struct{}                // each is closed when its call may use the database
 }
 
 type periodicName struct{ queue, key string }
 
-// enter counts a call until leave is called. isSecond reports whether another one has the same queue and key.
-func (c *periodicCalls) enter(queue, key string) (isSecond bool, leave func()) {
+// periodicCall is one call of PublishEvery.
+type periodicCall struct {
+	contextErr func() error // returns an error once the call is about to return
+}
+
+// enter records a call until leave is called. It refuses the call if another has the same queue and key, because two
+// schedules would lose each other's runs. One whose context has ended does not count, so that a program can replace a
+// schedule without waiting for it (LIB-12.6).
+func (c *periodicCalls) enter(ctx context.Context, queue, key string) (leave func(), _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running == nil {
-		c.running = map[periodicName]int{}
-	}
+
 	name := periodicName{queue, key}
-	c.running[name]++
-	return c.running[name] > 1, func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if c.running[name]--; c.running[name] == 0 {
-			delete(c.running, name)
+	if other := c.running[name]; other != nil && other.contextErr() == nil {
+		return nil, &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the key %q already has a schedule in the queue %q", key, queue),
+			Remedy: "give each schedule its own key, or end the context of the first call to replace it",
 		}
 	}
+
+	if c.running == nil {
+		c.running = map[periodicName]*periodicCall{}
+	}
+	call := &periodicCall{contextErr: ctx.Err}
+	c.running[name] = call
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.running[name] == call {
+			delete(c.running, name)
+		}
+	}, nil
 }
 
 // acquire waits until no other call uses the database, or returns the error of ctx. After nil, the caller

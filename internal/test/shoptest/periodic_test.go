@@ -147,16 +147,27 @@ func TestPeriodicJobOutlastsAMissingHour(t *testing.T) {
 }
 
 // Rules: LIB-12.6
-func TestSecondScheduleWithAKeyIsWarnedOf(t *testing.T) {
+func TestSecondScheduleWithAKeyIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := openShop(t, t.TempDir())
-		publishFor(s.Inbox, time.Second, "k", onTheHour)
-		defer inBackground(func(ctx context.Context) error { return s.PublishEvery(ctx, "reports", "k", onTheHour) })()
-		defer inBackground(func(ctx context.Context) error { return s.PublishEvery(ctx, "bills", "k", onTheHour) })()
-		publishFor(s.Inbox, time.Second, "other", onTheHour)
-		equal(t, "warnings after a restart, and of other queues and keys", s.warnings("already running"), 0)
-		publishFor(s.Inbox, time.Second, "k", every(week))
-		equal(t, "warnings", s.warnings("already running"), 1)
+		box, start := tundishtest.Open(t, tundish.Options{}), time.Now()
+		tryAgain := func(queue, key string) error {
+			ctx, stop := context.WithTimeout(t.Context(), time.Second)
+			defer stop()
+			return box.PublishEvery(ctx, queue, key, onTheHour)
+		}
+		first, endFirst := context.WithCancel(t.Context())
+		defer inBackground(func(context.Context) error { return box.PublishEvery(first, "reports", "k", onTheHour) })()
+		synctest.Wait()
+		equal(t, "the same key", domain.CodeOf(tryAgain("reports", "k")), domain.Invalid)
+		equal(t, "another queue", tryAgain("bills", "k"), nil)
+		equal(t, "another key", tryAgain("reports", "other"), nil)
+
+		time.AfterFunc(time.Minute, func() {
+			equal(t, "the key of the replacement", domain.CodeOf(tryAgain("reports", "k")), domain.Invalid)
+		})
+		endFirst() // the replacement does not wait for the first call to return
+		publishFor(box, 90*time.Minute, "k", onTheHour)
+		equal(t, "the runs", runsSince(box, start), "1h0m0s")
 	})
 }
 
