@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
 )
 
 // Limit is a retention limit with its source (ASK-6).
@@ -60,4 +61,28 @@ func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inb
 		}
 	}
 	return limits, nil
+}
+
+// CauseOfRemoval returns why the oldest items of a queue are gone. The other arguments are those of [LimitsInForce].
+func CauseOfRemoval(ctx context.Context, in *app.Inbox, configured map[string]inbox.Retention, owner, queue string) (retention.Cause, error) {
+	inForce, err := LimitsInForce(ctx, in, configured, owner, []string{queue})
+	if err != nil {
+		return retention.NotByLimit, err
+	}
+	all, err := ReadDirectory(ctx, in)
+	if err != nil {
+		return retention.NotByLimit, err
+	}
+
+	limits := make([]inbox.Retention, len(inForce))
+	for i, limit := range inForce {
+		limits[i] = limit.Retention()
+	}
+	var count int64
+	for _, q := range all.Queues {
+		if q.Queue == queue {
+			count = q.Count
+		}
+	}
+	return retention.CauseOfRemoval(limits, count), nil
 }
