@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 )
 
 // Outbox holds the settings under the key outbox. A zero field means its default (OUT-16).
@@ -70,6 +71,9 @@ func (c *Config) keys(home func() (string, error)) keys {
 			return v.forEachKey(func(queue string, v value) error {
 				if err := inbox.CheckQueue(queue); err != nil {
 					return v.errorf("%v", err)
+				}
+				if note := advice.PatternNote(queue); note != "" {
+					c.Warnings = append(c.Warnings, v.place()+": "+note+"; give each queue a key of its own")
 				}
 
 				var limits inbox.Retention

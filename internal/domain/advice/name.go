@@ -2,6 +2,7 @@ package advice
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -28,4 +29,12 @@ func ExampleQueue(queues, leasing []string) string {
 		}
 	}
 	return "QUEUE"
+}
+
+// PatternNote says that a queue's name is not expanded, if it looks like a pattern or a list. Otherwise it returns "".
+func PatternNote(queue string) string {
+	if !strings.ContainsAny(queue, "*>,|") && !strings.HasSuffix(queue, "#") {
+		return ""
+	}
+	return queue + " is taken as the name of one queue, not as a pattern or a list"
 }
