@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import pathlib
+import time
 
 import pytest
 
@@ -44,3 +45,14 @@ def test_cancel_with_asyncio(path: pathlib.Path) -> None:
             return await box.cancel("q", "k")
 
     assert asyncio.run(cancel()) == 1
+
+
+# Rules: LIB-13.1, IN-3.2
+def test_a_cancelled_reminder_can_be_moved_but_not_by_a_unix_time(path: pathlib.Path) -> None:
+    with tundish.open(path) as box:
+        box.publish("q", "Monday", key="k", dedupe="d", delay=3600)
+        box.cancel("q", "k")
+        with pytest.raises(tundish.Invalid, match='looks like a Unix time.* give at="@'):
+            box.publish("q", "Tuesday", key="k", dedupe="d", delay=time.time() + 7200)
+        box.publish("q", "Tuesday", key="k", dedupe="d", delay=7200)
+        assert [reminder.payload for reminder in box.list_scheduled("q")] == ["Tuesday"]

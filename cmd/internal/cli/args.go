@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
@@ -156,11 +157,12 @@ func isHyphenOperand(word string) bool {
 }
 
 // DurationFlag parses the value of a flag as a duration. Units as small as milliseconds are
-// allowed.
+// allowed, and a Unix time is refused (IN-3.2).
 func DurationFlag(flag, text string) (time.Duration, error) {
 	given, err := inbox.ParseTimeout(text)
 	if err != nil {
 		return 0, fmt.Errorf("--%s %w", flag, err)
 	}
-	return given, nil
+	seconds := advice.Duration{Flag: flag, Seconds: int64(given / time.Second)}
+	return given, advice.Caller{Language: advice.Shell}.CheckDuration(seconds, time.Now().Unix())
 }

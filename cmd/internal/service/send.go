@@ -105,7 +105,6 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 		sent[i] = s.withNotes(one, knownNames)
 	}
 
-	sent[0].Notes = append(sent[0].Notes, s.DurationNotes(app.Message{Release: m.Release, Expires: m.Expires})...)
 	if s.isScheduledForThePast(m.Release) && !sent[0].Duplicate {
 		sent[0].Notes = append(sent[0].Notes, "the time of "+s.flagName("at")+" has passed, so the message is due at once")
 	}

@@ -35,12 +35,13 @@ func (s *Service) ruleNotes(all Directory, request app.Subscribe, isRehearsal bo
 }
 
 // resetNotes names the rules of old that a replacement of all rules leaves out. old is the zero value for a new
-// subscription, and rules is nil if only some rules change.
+// subscription, and rules is nil if only some rules change. A rule that was left out is zero.
 func (s *Service) resetNotes(old inbox.Subscription, rules *inbox.Rules, verb string) []string {
 	if rules == nil || old.Name == "" || old.Broken != "" {
 		return nil
 	}
-	reset := ruleflags.Reset(old.Rules, *rules)
+	named := ruleflags.NonZero(*rules).Names
+	reset := slices.DeleteFunc(ruleflags.Of(old.Rules), func(f ruleflags.Flag) bool { return slices.Contains(named, f.Name) })
 	if len(reset) == 0 {
 		return nil
 	}

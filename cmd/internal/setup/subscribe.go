@@ -85,7 +85,7 @@ func chooseSubscription(r Request, subscriber string, bindings []app.BindingStat
 		}
 	}
 
-	sub.rules = inbox.DefaultRules(sub.Queue)
+	sub.rules = inbox.Rules{Queue: sub.Queue}
 	if r.Recipe != "" {
 		sub.rules.Filter, sub.rules.Template = recipe.Filter, recipe.TemplateFor(false)
 	}
@@ -165,8 +165,11 @@ func inheritHostMail(ctx context.Context, in *app.Inbox, p *HostPlan) (inherits 
 		return false, nil
 	}
 
-	rules := inbox.DefaultRules(mailbox)
-	rules.Share = inbox.One
+	stored, _, err := in.Subscription(ctx, mailbox)
+	if err != nil {
+		return false, err
+	}
+	rules := inbox.Rules{Queue: mailbox, Share: inbox.One, Consume: stored.Rules.Consume}
 	_, err = in.Subscribe(ctx, app.Subscribe{Name: mailbox, Subscriber: p.Role, Rules: &rules})
 	return true, err
 }

@@ -16,7 +16,7 @@ type Flag struct{ Name, Value string }
 const orderByKey = "order-by-key"
 
 // IsSwitch reports whether the flag takes no value on a command line. Its Value is "true" or "false".
-func (f Flag) IsSwitch() bool { return f.Name == orderByKey }
+func (f Flag) IsSwitch() bool { return f.Name == orderByKey || f.Name == "here" }
 
 // Of returns the flags for the rules that differ from the defaults, without the queue.
 func Of(rules inbox.Rules) []Flag {

@@ -70,7 +70,10 @@ subscribers who missed it see it counted in dropped=.`,
 					if _, err := s.Inbox.Now(cmd.Context()); err != nil {
 						return err // the server cannot be reached
 					}
-					env.Notes(s.DurationNotes(message))
+					trial := app.Message{Queue: message.Queue, Payload: []byte("null"), Expires: message.Expires}
+					if _, err := s.Inbox.Prepare(cmd.Context(), trial); err != nil {
+						return err // each line would be refused
+					}
 					env.Notes(s.QueueNameNotes(cmd.Context(), message.Queue))
 					return publishLines(cmd.Context(), env, s, message, flags.raw)
 				}

@@ -97,7 +97,8 @@ type subscriptionName struct {
 	repository, branch string
 	worktree           string
 	notes              []string
-	isExplicit         bool // the user gave the name, so it must not change
+	recipeFlags        []ruleflags.Flag // the flags that have yielded the filter and the template; nil without a recipe
+	isExplicit         bool             // the user gave the name, so it must not change
 }
 
 // useRecipe applies --recipe, if it was given. It takes the values of --queue, --filter and
@@ -124,6 +125,11 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 		return name, err
 	}
 	name.name = cmp.Or(name.name, r.Name)
+	for _, given := range []string{"recipe", "here", "filter", "template"} {
+		if flags.Changed(given) {
+			name.recipeFlags = append(name.recipeFlags, ruleflags.Flag{Name: given, Value: flags.Lookup(given).Value.String()})
+		}
+	}
 	if flags.Changed("filter") {
 		r.Filter = f.filter
 	}

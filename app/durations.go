@@ -1,0 +1,31 @@
+package app
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
+)
+
+// checkDurations refuses a duration that looks like a Unix time (IN-3.2). It asks for the time only if one is long
+// enough for that, because a server's clock may cost a round trip.
+func (in *Inbox) checkDurations(ctx context.Context, durations ...advice.Duration) error {
+	for _, d := range durations {
+		if !d.MayBeUnixTime() {
+			continue
+		}
+		now, err := in.Now(ctx)
+		if err != nil {
+			return err
+		}
+		if err := in.store.Caller.CheckDuration(d, now); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkRuleDurations is checkDurations for the rules of a subscription.
+func (in *Inbox) checkRuleDurations(ctx context.Context, rules inbox.Rules) error {
+	return in.checkDurations(ctx, advice.Duration{Flag: "lease", Seconds: rules.Lease}, advice.Duration{Flag: "every", Seconds: rules.Every})
+}

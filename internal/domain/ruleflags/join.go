@@ -1,0 +1,62 @@
+package ruleflags
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Join is a call that binds a subscriber to an existing subscription, and replaces all its rules (CMD-2.13).
+type Join struct {
+	Stored inbox.Rules
+	Next   inbox.Rules // the rules after the call
+	Named  []string    // the flags of the rules that the call has given
+	IsNew  bool        // the subscriber is not bound yet
+}
+
+// Unasked returns the rules share and consume if the call would add a subscriber and change them without naming
+// them. Such a call must be refused, because it changes who gets an item, or when that is done, for all subscribers.
+// Both results are empty for any other call.
+func (j Join) Unasked() (stored, next []Flag) {
+	if !j.IsNew {
+		return nil, nil
+	}
+	after := mode(j.Next)
+	for i, before := range mode(j.Stored) {
+		if before != after[i] && !slices.Contains(j.Named, before.Name) {
+			stored, next = append(stored, before), append(next, after[i])
+		}
+	}
+	return stored, next
+}
+
+// Replacing returns the flags of a call that does what j would, and is not refused.
+func (j Join) Replacing() []Flag { return replacing(j.Next) }
+
+// Keeping returns the flags of a call that sets only the queue and the rules that j names. It returns none, which
+// only binds the subscriber, if those are stored already or do not fit the other rules. Unless needsQueue is set, a
+// call on the same queue leaves out the rules that stay.
+func (j Join) Keeping(needsQueue bool) []Flag {
+	kept := Change{Names: j.Named, Values: j.Next}.Apply(j.Stored)
+	kept.Queue = j.Next.Queue
+	switch {
+	case kept == j.Stored || kept.Check() != nil:
+		return nil
+	case needsQueue || kept.Queue != j.Stored.Queue:
+		return replacing(kept)
+	}
+	stored := all(j.Stored)
+	return slices.DeleteFunc(all(kept), func(f Flag) bool { return slices.Contains(stored, f) })
+}
+
+// replacing returns the flags that replace all rules. They name share and consume, even at their defaults.
+func replacing(rules inbox.Rules) []Flag {
+	named := mode(rules)
+	others := slices.DeleteFunc(Of(rules), func(f Flag) bool { return slices.Contains(named, f) })
+	return slices.Concat([]Flag{Queue(rules.Queue)}, named, others)
+}
+
+// mode returns the rules that say who gets an item, and when it is done.
+func mode(rules inbox.Rules) []Flag {
+	return slices.DeleteFunc(all(rules), func(f Flag) bool { return f.Name != "share" && f.Name != "consume" })
+}
