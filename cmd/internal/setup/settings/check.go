@@ -73,6 +73,7 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 	r.checkWakeHooks(s, p, found, expected.Wake, repair)
 	r.Subscriber = cmp.Or(expected.Subscriber, r.Subscriber)
 	r.checkProgram(found, repair)
+	r.checkScriptsAreCurrent(s, p, repair)
 	if i := slices.IndexFunc(found, func(installed hook) bool { return installed.unguarded }); i >= 0 {
 		what := r.positionOf(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
 		r.Add(Finding{Note, what, repair})
@@ -83,6 +84,20 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 		r.Add(s.checkHooksEnabled(p, r.File, found)...)
 	}
 	r.Delivers = r.Delivers && r.InPlace
+}
+
+// checkScriptsAreCurrent names the scripts that an earlier release has written, because only init renews them (SETUP-6.6).
+func (r *Report) checkScriptsAreCurrent(s Settings, p Place, repair string) {
+	for _, managed := range append([]managedFile{s.hookFile}, s.wakeFiles...) {
+		editor, isScript := managed.editor.(script)
+		if !isScript {
+			continue
+		}
+		f, _, err := s.read(managed, p)
+		if err == nil && editor.isOutdated(f.text) { // other checks report the error
+			r.Add(Finding{Note, f.path + " is from an earlier release of tundish, and lacks its later fixes", repair})
+		}
+	}
 }
 
 // checkSwitches checks the settings with which the host turns hooks off (SETUP-6.10).

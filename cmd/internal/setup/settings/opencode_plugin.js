@@ -8,6 +8,9 @@ import { spawn } from "node:child_process"
 const command = ["tundish"]
 const timeout = 5000 // milliseconds
 
+// "opencode run" exits when its turn ends, so a prompt that is sent then never reaches the model.
+const exitsAfterTurn = process.argv.includes("run")
+
 // The command lists the items that it has delivered on standard error, because a template may leave out their ids.
 const itemsIn = (notes) => [...notes.matchAll(/^tundish: delivered item (\d+)$/gm)].map((found) => Number(found[1]))
 
@@ -111,7 +114,7 @@ export const TundishPlugin = async ({ client, directory }) => {
       if (!session) return
       const { agent, model } = session
       const chosen = model && { model: { providerID: model.providerID, modelID: model.id }, variant: model.variant }
-      const mayGoOn = await hasEndedWell(id)
+      const mayGoOn = !exitsAfterTurn && (await hasEndedWell(id))
       const text = await ask("session.idle", id, { members: { takes_no_text: !mayGoOn } })
       if (text === "" || !mayGoOn) return
       await client.session.prompt({ path: { id }, body: { agent, ...chosen, parts: [{ type: "text", text }] } })

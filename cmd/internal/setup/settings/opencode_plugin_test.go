@@ -41,6 +41,7 @@ for (const [i, name] of process.argv.slice(2).entries()) {
 
   if (step in lastMessages) {
     await hooks.event({ event: { type: "session.idle", properties: { sessionID } } })
+  } else if (step === "run") { // the command, which the plugin finds among the arguments
   } else if (step.includes("tool")) {
     const output = step === "mcp-tool" ? { content: [] } : { output: "result" }
     await hooks["tool.execute.after"]({ sessionID }, output)
@@ -109,4 +110,9 @@ func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
 func TestThePluginOfOpencodeLeavesMailThatItCannotPassOn(t *testing.T) {
 	steps := "stored,mcp-tool,idle-after-esc,idle-before-the-abort-is-stored,idle-before-an-answer,idle-after-a-refused-tool,idle"
 	playOpencode(t, steps, "-|-|-|-|-|-|mail")
+}
+
+// Rules: HOOK-5.4
+func TestThePluginOfOpencodeLeavesMailAtTheEndOfARun(t *testing.T) {
+	playOpencode(t, "run,idle,stored", "-|-|mail")
 }

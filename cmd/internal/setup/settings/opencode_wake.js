@@ -53,11 +53,19 @@ export default {
         await pause(200)
       }
     }
+    // choicesIn resolves to the agent and the model of a conversation's last prompt. The screen
+    // has only the newest 100 messages, so after a long turn the server must be asked.
+    const choicesIn = async (sessionID) => {
+      const prompt = state.session.messages(sessionID).findLast((m) => m.role === "user")
+      if (prompt) return prompt
+      const { agent, model } = (await client.session.get({ sessionID }, { throwOnError: true })).data
+      return { agent, model: model && { providerID: model.providerID, modelID: model.id, variant: model.variant } }
+    }
     // send keeps the agent and the model of the last prompt. promptAsync would hide
     // errors, and so lose mail.
     const send = async (text) => {
       const sessionID = await recipient()
-      const { agent, model } = state.session.messages(sessionID).findLast((m) => m.role === "user") ?? {}
+      const { agent, model } = await choicesIn(sessionID)
       const parts = [{ type: "text", text }]
       await client.session.prompt({ sessionID, agent, model, variant: model?.variant, parts }, { throwOnError: true })
     }

@@ -17,6 +17,8 @@ import plugin from "./plugin.mjs"
 
 const [shown, busy] = process.argv.slice(2)
 const parents = { child: "main", grandchild: "child" }
+const messages = { new: [], main: [{ role: "user", agent: "plan" }], long: [{ role: "assistant" }] }
+const choices = { long: { agent: "plan", model: { providerID: "local", id: "large", variant: "high" } } }
 let isWorking = true
 const status = (id) => {
   if (id !== busy || !isWorking) return undefined
@@ -28,12 +30,13 @@ let dispose
 await plugin.tui({
   lifecycle: { onDispose: (handler) => (dispose = handler) },
   route: { current: shown === "home" ? { name: "home" } : { name: "session", params: { sessionID: shown } }, navigate() {} },
-  state: { session: { status, messages: (id) => (id === "new" ? [] : [{ role: "user", agent: id === "main" ? "plan" : "general" }]) } },
+  state: { session: { status, messages: (id) => messages[id] ?? [{ role: "user", agent: "general" }] } },
   client: { session: {
     create: async () => ({ data: { id: "new" } }),
-    get: async ({ sessionID }) => ({ data: { parentID: parents[sessionID] } }),
-    prompt: async ({ sessionID, agent, parts }) => {
-      console.log(parts[0].text, "for", sessionID, "as", agent ?? "default", isWorking ? "at once" : "after waiting")
+    get: async ({ sessionID }) => ({ data: { parentID: parents[sessionID], ...choices[sessionID] } }),
+    prompt: async ({ sessionID, agent, model, variant, parts }) => {
+      const chosen = model ? ["with", model.providerID, model.modelID, variant] : []
+      console.log(parts[0].text, "for", sessionID, "as", agent ?? "default", ...chosen, isWorking ? "at once" : "after waiting")
       dispose()
     },
   } },
@@ -56,6 +59,7 @@ func TestMailWakesTheConversationOfOpencodeAndNoSubagent(t *testing.T) {
 	for _, c := range []struct{ shown, busy, want string }{
 		{shown: "home", want: "letter for new as default at once"},
 		{shown: "main", want: "letter for main as plan at once"},
+		{shown: "long", want: "letter for long as plan with local large high at once"},
 		{shown: "grandchild", want: "letter for main as plan at once"},
 		{shown: "child", busy: "child", want: "letter for main as plan at once"},
 		{shown: "child", busy: "main", want: "letter for main as plan after waiting"},

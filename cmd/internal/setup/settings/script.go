@@ -81,8 +81,21 @@ func (s script) isUnedited(text []byte) bool {
 	if err != nil || len(found) == 0 || !s.commands().isUnedited(found[0].words) {
 		return false
 	}
-	blank := strings.Replace(string(text), commandMark+quotedList(found[0].words), scriptCommand, 1)
-	return slices.Contains(s.sums, sumOf(blank))
+	return slices.Contains(s.sums, sumWithoutCommand(text, found[0].words))
+}
+
+// isOutdated reports whether a script has the text of an earlier release, with any command.
+func (s script) isOutdated(text []byte) bool {
+	found, err := s.find(text)
+	if err != nil || len(found) == 0 {
+		return false
+	}
+	return slices.Contains(s.sums[:len(s.sums)-1], sumWithoutCommand(text, found[0].words))
+}
+
+// sumWithoutCommand returns the sum that a script had before its command was filled in.
+func sumWithoutCommand(text []byte, words []string) string {
+	return sumOf(strings.Replace(string(text), commandMark+quotedList(words), scriptCommand, 1))
 }
 
 func sumOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }

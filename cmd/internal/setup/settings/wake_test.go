@@ -141,6 +141,40 @@ func TestEachVersionOfAScriptIsKnown(t *testing.T) {
 	}
 }
 
+// Rules: SETUP-4.4, SETUP-6.6
+func TestAScriptOfAnEarlierReleaseIsNamedAndRenewed(t *testing.T) {
+	d := newDesk(t, "opencode")
+	d.waking().all(t, "ann")
+	outdated := func() (paths []string) {
+		for _, f := range d.host.Check(d.place, Expected{}).Findings {
+			if path, _, isOutdated := strings.Cut(f.What, " is from an earlier release"); isOutdated {
+				paths = append(paths, path)
+			}
+		}
+		return paths
+	}
+	if got := outdated(); got != nil {
+		t.Fatalf("new scripts are called outdated: %q", got)
+	}
+
+	// In the next release, both scripts have another line.
+	var want []string
+	for _, managed := range []*managedFile{&d.host.hookFile, &d.host.wakeFiles[0]} {
+		next := managed.editor.(script)
+		next.text += "// later\n"
+		next.sums = append(next.sums, sumOf(next.text))
+		managed.editor = next
+		want = append(want, managed.path(d.place))
+	}
+	if got := outdated(); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	d.all(t, "ann")
+	if got, files := outdated(), d.files(t); got != nil || strings.Contains(files, "before-tundish") {
+		t.Errorf("init leaves %q outdated, and these files:\n%s", got, files)
+	}
+}
+
 // Some hosts need files of their own for --wake: they come with it, follow a later init
 // and go with --remove, while the rest of a user's file keeps its bytes.
 // Rules: WAKE-1.1, WAKE-1.2
