@@ -20,6 +20,10 @@ import (
 // SourcesFile is the only file that can define sources (SRC-1.1).
 const SourcesFile = "~/.config/tundish/sources.yml"
 
+// sourcesReading is a part of the file's digest. Change it if the same text must get another schedule than the last
+// release has stored for it.
+const sourcesReading = "2"
+
 // ReadSources reads the user's sources.yml, but does not parse it yet. The errors of the result's Parse are
 // *domain.Error values. compile returns the mistake in a jq expression, if there is one.
 func ReadSources(home func() (string, error), compile func(string) error) source.File {
@@ -37,7 +41,8 @@ func ReadSources(home func() (string, error), compile func(string) error) source
 	}
 
 	digest := fnv.New64a()
-	_, _ = digest.Write(text) // it never fails
+	_, _ = digest.Write([]byte(sourcesReading)) // it never fails
+	_, _ = digest.Write(text)
 	return source.File{Path: path, Digest: strconv.FormatUint(digest.Sum64(), 36), Parse: func() ([]source.Source, error) {
 		all, err := parseSources(path, text, home, compile)
 		if err != nil {
@@ -66,10 +71,7 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 		if err != nil {
 			return err
 		}
-		if s.CutLine = findCutLine(v, lines); s.CutLine != 0 {
-			place := value{file: file, line: s.CutLine, key: v.childKey("text")}.place()
-			s.Warnings = append(s.Warnings, place+": "+source.CutCause+"; "+source.CutRemedy)
-		}
+		s.CutLine = findCutLine(v, lines)
 		all = append(all, s)
 		return cmp.Or(checkExpression(s.JQ, v.child("jq"), compile), checkExpression(s.ID, v.child("id"), compile))
 	})
@@ -81,8 +83,11 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 func findCutLine(entry value, lines []string) int {
 	text := entry.child("text")
 	isUnquoted := text.node != nil && text.node.Style == 0
-	if !isUnquoted || entry.node.Style == yaml.FlowStyle {
+	if !isUnquoted {
 		return 0
+	}
+	if entry.node.Style == yaml.FlowStyle {
+		return findCutLineInBraces(text, lines)
 	}
 
 	keyIndent := entry.node.Content[0].Column - 1
@@ -94,12 +99,37 @@ func findCutLine(entry value, lines []string) int {
 			break
 		}
 
-		_, comment, _ := strings.Cut(line, " #")
-		if comment = strings.TrimLeft(comment, "#"); comment != "" && comment[0] != ' ' {
+		if hasSuspectComment(line) {
 			return number
 		}
 	}
 	return 0
+}
+
+// findCutLineInBraces is findCutLine for an entry in braces, where a comma or a brace ends the text.
+func findCutLineInBraces(text value, lines []string) int {
+	start := text.node.Column - 1
+	for number := text.node.Line; number <= len(lines); number++ {
+		characters := []rune(strings.ReplaceAll(lines[number-1], "\t", " "))
+		line := " " + string(characters[min(start, len(characters)):])
+		start = 0
+
+		beforeComment, _, _ := strings.Cut(line, " #")
+		if strings.ContainsAny(beforeComment, ",}") {
+			break
+		}
+		if hasSuspectComment(line) {
+			return number
+		}
+	}
+	return 0
+}
+
+// hasSuspectComment reports whether a line has a comment with no space after its #.
+func hasSuspectComment(line string) bool {
+	_, comment, _ := strings.Cut(line, " #")
+	comment = strings.TrimLeft(comment, "#")
+	return comment != "" && comment[0] != ' '
 }
 
 // checkExpression checks that the text of v is empty, or can be compiled.

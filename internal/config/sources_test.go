@@ -99,7 +99,7 @@ func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
 }
 
 // Rules: SRC-1.4
-func TestARequestThatACommentCutsGetsAWarning(t *testing.T) {
+func TestARequestThatACommentCutsIsFound(t *testing.T) {
 	for text, line := range map[string]int{
 		"Merge #482 if it passes.":                            5,
 		"Merge\t#482":                                         5,
@@ -122,10 +122,28 @@ func TestARequestThatACommentCutsGetsAWarning(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, s := range entries {
-				if s.CutLine != line || (s.Warnings == nil) != (line == 0) {
-					t.Errorf("%q: got line %d and %q, want line %d", file, s.CutLine, s.Warnings, line)
+				if s.CutLine != line {
+					t.Errorf("%q: got line %d, want line %d", file, s.CutLine, line)
 				}
 			}
+		}
+	}
+}
+
+// Rules: SRC-1.4
+func TestARequestThatACommentCutsIsFoundInBraces(t *testing.T) {
+	for text, line := range map[string]int{
+		"Merge #482 if it passes.\n  }":       2,
+		"Merge the\n  pull request #482\n  }": 3,
+		"Merge it., #soon\n  }":               0,
+		"Merge it. # see #482\n  } #soon":     0,
+	} {
+		entries, err := savedSources(t, t.TempDir(), "a: {to: a, #me\n  every: 1m, text: "+text).Parse()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := entries[0].CutLine; got != line {
+			t.Errorf("%q: got line %d, want line %d", text, got, line)
 		}
 	}
 }

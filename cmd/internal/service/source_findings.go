@@ -25,6 +25,8 @@ func SourceFindings(sessions *session.Registry) (findings []Finding) {
 
 	for _, runs := range schedule.Runs {
 		switch {
+		case runs.IsStopped():
+			add("cut "+runs.Name, Wrong, source.ExplainCut(runs.Name, runs.CutLine), source.CutRemedy)
 		case runs.IsFailing():
 			add("fails "+runs.Name, Wrong, fmt.Sprintf("the source %s keeps failing, so %s hears nothing from it", runs.Name, runs.To), "")
 		case runs.IsSlowed():
@@ -57,17 +59,4 @@ func ExplainStall(s sources.Status) (cause, remedy string) {
 		return "no session on this machine is known as " + s.To, "start that session, or correct the recipient in sources.yml; tundish agents lists the names"
 	}
 	return s.To + " has no waiter that starts it", "run tundish init --wake unless you have, and type a prompt in that session"
-}
-
-// cutRequestFindings returns the sources that probably send only a part of their request (SRC-1.4).
-func cutRequestFindings(all []sources.Status) (findings []Finding) {
-	for _, s := range all {
-		if s.CutLine != 0 {
-			findings = append(findings, Finding{
-				About: AboutSource, Weight: Attention, Command: []string{"sources"}, Remedy: source.CutRemedy,
-				Text: fmt.Sprintf("in the source %s, %s (line %d of sources.yml)", s.Name, source.CutCause, s.CutLine),
-			})
-		}
-	}
-	return findings
 }

@@ -18,6 +18,7 @@ const (
 type Runs struct {
 	Name, To string
 	Digest   string // of the entry that has run
+	CutLine  int    // see Source
 
 	Began      int64 // when the last run began; 0 if there was none
 	BeganAwake int64 // the same, by a clock that stops while the machine sleeps
@@ -31,10 +32,13 @@ type Runs struct {
 }
 
 // IsDue reports whether a run should begin. It should if the clock was set back, or else it might wait for days.
-func (r Runs) IsDue(now int64) bool { return now >= r.Due || now < r.Began }
+func (r Runs) IsDue(now int64) bool { return !r.IsStopped() && (now >= r.Due || now < r.Began) }
+
+// IsStopped reports whether the source must not run, because it would send only a part of its request (SRC-1.4).
+func (r Runs) IsStopped() bool { return r.CutLine != 0 }
 
 // IsOverdue reports whether a run has been due for so long that nobody seems to start it.
-func (r Runs) IsOverdue(now int64) bool { return now >= r.Due+overdueAfter }
+func (r Runs) IsOverdue(now int64) bool { return !r.IsStopped() && now >= r.Due+overdueAfter }
 
 // IsFailing reports whether the user must be told of the failures.
 func (r Runs) IsFailing() bool { return r.Failures >= failingRuns }
@@ -56,10 +60,10 @@ const (
 // HasSession reports whether one of the sessions is open.
 func (r Recipient) HasSession() bool { return r == Open || r == Working }
 
-// IsStalled reports whether nothing starts a source, for another reason than a closed or busy session. savedAt
-// is when sources.yml was last saved, which may have made the source due (SRC-6.3).
+// IsStalled reports whether nothing starts a source, for another reason than its entry, or a closed or busy session.
+// savedAt is when sources.yml was last saved, which may have made the source due (SRC-6.3).
 func (r Runs) IsStalled(to Recipient, savedAt, now int64) bool {
-	if r.IsRunning || to == Closed || to == Working {
+	if r.IsRunning || r.IsStopped() || to == Closed || to == Working {
 		return false
 	}
 	wasJustSaved := savedAt <= now && now < savedAt+stalledAfter

@@ -24,6 +24,27 @@ func TestWhenASourceIsDue(t *testing.T) {
 	overdue("nobody has", true, func(r *Runs) { r.Due = start - 10 })
 }
 
+// Rules: SRC-1.4
+func TestASourceWithACutRequestStopsUntilThatIsCorrected(t *testing.T) {
+	type result struct{ isDue, isOverdue, isStalled bool }
+	judge := func(r Runs) result { return result{r.IsDue(start), r.IsOverdue(start), r.IsStalled(Open, 0, start)} }
+	cut, other := Source{Name: "cut", CutLine: 4}, Source{Name: "other"}
+	running := result{isDue: true, isOverdue: true, isStalled: true}
+
+	schedule := Schedule{}.Follow("first", []Source{cut, other})
+	if got := judge(schedule.Of("cut")); got != (result{}) {
+		t.Errorf("the cut source: %+v", got)
+	}
+	if got := judge(schedule.Of("other")); got != running {
+		t.Errorf("the other source: %+v", got)
+	}
+
+	cut.CutLine = 0 // a space after the # leaves the entry's digest as it was
+	if got := judge(schedule.Follow("second", []Source{cut}).Of("cut")); got != running {
+		t.Errorf("the corrected source: %+v", got)
+	}
+}
+
 // Rules: SRC-4.2, SRC-5.4
 func TestWhatTheKeeperDoesAboutADueSource(t *testing.T) {
 	type facts struct {

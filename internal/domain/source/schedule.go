@@ -18,6 +18,7 @@ func (all Schedule) Follow(fileDigest string, entries []Source) Schedule {
 		if digest := s.Digest(); r.Digest != digest {
 			r = Runs{Name: s.Name, To: s.To, Digest: digest, Began: r.Began, BeganAwake: r.BeganAwake, IsRunning: r.IsRunning}
 		}
+		r.CutLine = s.CutLine
 		next.Runs = append(next.Runs, r)
 	}
 	return next

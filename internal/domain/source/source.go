@@ -9,6 +9,7 @@ package source
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -26,11 +27,13 @@ const (
 // senderPrefix begins the sender and the key of a source's mail. Package inbox knows it too, and offers no reply.
 const senderPrefix = "source:"
 
-// The words of the warning about a source that has a CutLine.
-const (
-	CutCause  = "the request ends before the #, which begins a comment in YAML"
-	CutRemedy = "put the text in quotation marks, or a space after the # of a comment"
-)
+// CutRemedy is the advice for a source that has a CutLine.
+const CutRemedy = "put the text in quotation marks, or a space after the # of a comment"
+
+// ExplainCut says why a source with a CutLine does not run.
+func ExplainCut(name string, line int) string {
+	return fmt.Sprintf("the source %s does not run, because its request ends before the # in line %d of sources.yml, which begins a comment in YAML", name, line)
+}
 
 // Source is an entry of sources.yml.
 type Source struct {
@@ -42,7 +45,7 @@ type Source struct {
 	OnlyNew  bool     // the first successful run only remembers
 
 	Warnings []string `json:"-"` // about what is valid, but may not mean what its author meant
-	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0
+	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0; such a source must not run
 }
 
 // IsTimer reports whether the source has no command.

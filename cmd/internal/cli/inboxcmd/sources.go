@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/sources"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -64,6 +65,9 @@ func printSources(env *cli.Env, all []sources.Status, now int64) {
 		if s.Error != "" {
 			notes = []string{humanize.Count(s.Failures, "failure") + ": " + s.Error}
 		}
+		if s.IsStopped() {
+			notes = append(notes, source.ExplainCut(s.Name, s.CutLine)+"; "+source.CutRemedy)
+		}
 		if s.IsStalled {
 			cause, remedy := service.ExplainStall(s)
 			notes = append(notes, cause+"; "+remedy)
@@ -85,7 +89,7 @@ func stateOfSource(s sources.Status, now int64) string {
 	switch {
 	case s.IsRunning:
 		return "running"
-	case s.IsStalled:
+	case s.IsStopped(), s.IsStalled:
 		return "does not run"
 	case !s.Recipient.HasSession():
 		return "waits for a session"

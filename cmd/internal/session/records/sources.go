@@ -42,7 +42,7 @@ func scheduleText(schedule source.Schedule) string {
 		for _, n := range numbersOf(&runs) {
 			b.WriteString(strconv.FormatInt(*n, 10) + "\t")
 		}
-		b.WriteString(strconv.FormatBool(runs.IsRunning) + "\n")
+		b.WriteString(strconv.FormatBool(runs.IsRunning) + "\t" + strconv.Itoa(runs.CutLine) + "\n")
 	}
 	return b.String() + schedule.FileDigest
 }
@@ -64,7 +64,11 @@ func parseSchedule(text string) (schedule source.Schedule) {
 		for j, n := range numbers {
 			*n = number(fields[len(texts)+j])
 		}
-		runs.IsRunning = fields[len(texts)+len(numbers)] == "true"
+		rest := fields[len(texts)+len(numbers):]
+		runs.IsRunning = rest[0] == "true"
+		if len(rest) > 1 { // releases before 0.14.0 lack it
+			runs.CutLine = int(number(rest[1]))
+		}
 	}
 	return schedule
 }

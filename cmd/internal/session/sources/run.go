@@ -42,7 +42,8 @@ type Runner struct {
 	stderrCopy  io.Writer // also gets the command's standard error
 }
 
-// Runner returns the Runner of the source with a name. It fails if the file is wrong, or has no such source.
+// Runner returns the Runner of the source with a name. It fails if the file is wrong, if it has no such source, or if
+// the source would send only a part of its request.
 func (t Tracker) Runner(name string, expressions ports.Expressions) (r *Runner, err error) {
 	r = &Runner{tracker: t, expressions: expressions, file: t.ReadFile(), stderrCopy: io.Discard}
 	if !r.file.IsMissing() {
@@ -53,6 +54,9 @@ func (t Tracker) Runner(name string, expressions ports.Expressions) (r *Runner, 
 	i := slices.IndexFunc(r.entries, func(s source.Source) bool { return s.Name == name })
 	if i < 0 {
 		return nil, &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no source %q", domain.Shorten(name)), Remedy: "tundish sources lists them"}
+	}
+	if line := r.entries[i].CutLine; line != 0 {
+		return nil, &domain.Error{Code: domain.Invalid, Text: source.ExplainCut(name, line), Remedy: source.CutRemedy}
 	}
 	r.Source, r.Output = r.entries[i], r.runCommand
 	return r, nil

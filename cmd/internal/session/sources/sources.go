@@ -130,7 +130,6 @@ type Status struct {
 	Recipient source.Recipient
 	IsStalled bool
 	Warnings  []string // about its entry
-	CutLine   int      // see source.Source
 }
 
 // List describes all sources, in the order of the file. Unlike Schedule, it always parses the file.
@@ -159,7 +158,7 @@ func (t Tracker) List() (all []Status, err error) {
 		to := t.recipientOf(runs, living)
 		all = append(all, Status{
 			Runs: runs, Recipient: to, IsStalled: runs.IsStalled(to, savedAt, t.Now().Unix),
-			Warnings: entries[i].Warnings, CutLine: entries[i].CutLine,
+			Warnings: entries[i].Warnings,
 		})
 	}
 	return all, nil
