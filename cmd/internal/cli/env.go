@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"os/exec"
 	"sync"
 	"time"
 
@@ -38,6 +39,8 @@ type Env struct {
 	// or ends. Until then, tundish-net may take over and print it instead.
 	noteIgnoredVariable func()
 
+	findProgram func(program string) (string, error) // exec.LookPath, until FilterPath is called
+
 	server        Server   // nil unless the database is on a server
 	configuration struct { // the cached result of Configuration
 		read     bool
@@ -58,6 +61,6 @@ func NewEnv(p Program) *Env {
 	out := &stdio.Output{File: p.Stdout, State: p.Output}
 	return &Env{
 		Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out), home: sync.OnceValues(home.Folder),
-		noteIgnoredVariable: func() {},
+		noteIgnoredVariable: func() {}, findProgram: exec.LookPath,
 	}
 }

@@ -6,11 +6,12 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // WakeNotice is the prompt that wakes Codex. Codex treats the prompt as the user's own words, so it
@@ -139,7 +140,7 @@ func notifyCodex(ctx context.Context, thread, transcript string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	turn, _ := codexLastTurn(transcript)
-	err := exec.CommandContext(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
+	err := searchpath.Command(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
 	if err == nil && turn == turnAborted {
 		_ = callCodex(ctx, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
 	}

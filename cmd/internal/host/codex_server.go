@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -20,7 +20,7 @@ func callCodex(ctx context.Context, method, thread string, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 
-	proxy := exec.CommandContext(ctx, "codex", "app-server", "proxy")
+	proxy := searchpath.Command(ctx, "codex", "app-server", "proxy")
 	to, err := proxy.StdinPipe()
 	if err != nil {
 		return err

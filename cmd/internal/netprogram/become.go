@@ -19,9 +19,9 @@ const callerVersionVariable = "TUNDISH_CALLER_VERSION"
 const howToInstall = "install both programs of one version: from a package, or with go install ./cmd/... in a clone"
 
 // Become replaces this process with tundish-net. version is the version of this program, which
-// tundish-net compares with its own. Become returns only on failure, or with the child's exit code
-// on systems that cannot replace a process.
-func Become(version string, args []string) (code int, err error) {
+// tundish-net compares with its own. find searches the PATH. Become returns only on failure, or with the
+// child's exit code on systems that cannot replace a process.
+func Become(version string, args []string, find func(program string) (string, error)) (code int, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		self = "tundish"
@@ -29,7 +29,7 @@ func Become(version string, args []string) (code int, err error) {
 	if path, err := filepath.EvalSymlinks(self); err == nil {
 		self = path
 	}
-	path, err := findNetProgram(self)
+	path, err := findNetProgram(self, find)
 	if err != nil {
 		return 0, err
 	}
@@ -56,17 +56,21 @@ func CheckCaller(version string) error {
 // findNetProgram returns the path of tundish-net. self is the path of this program. It first tries
 // self with "-net" appended, and then searches PATH. It skips a candidate that is the same file as
 // self, because this program would then restart itself forever.
-func findNetProgram(self string) (string, error) {
+func findNetProgram(self string, find func(string) (string, error)) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {
 		extension = ".exe"
 	}
 	beside := strings.TrimSuffix(self, extension) + "-net" + extension
-	for _, name := range []string{beside, "tundish-net"} {
-		path, err := exec.LookPath(name)
-		if (err == nil || errors.Is(err, exec.ErrDot)) && !isSameFile(path, self) {
-			return path, nil
-		}
+	isUsable := func(path string, err error) bool {
+		isFound := path != "" && (err == nil || errors.Is(err, exec.ErrDot))
+		return isFound && !isSameFile(path, self)
+	}
+	if path, err := exec.LookPath(beside); isUsable(path, err) {
+		return path, nil
+	}
+	if path, err := find("tundish-net"); isUsable(path, err) {
+		return path, nil
 	}
 	return "", &domain.Error{
 		Code:   domain.IO,

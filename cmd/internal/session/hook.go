@@ -57,12 +57,15 @@ func (h *Hook) hostPID() int {
 }
 
 // folder returns the root of the worktree in which the session was started.
-func (h *Hook) folder() string {
+func (h *Hook) folder() string { return git.Worktree(h.StartFolder()) }
+
+// StartFolder returns the folder in which the session was started.
+func (h *Hook) StartFolder() string {
 	folder := cmp.Or(h.Getenv(h.Host.Sessions.FolderVariable), h.Input.Folder)
 	if folder == "" {
 		folder, _ = os.Getwd() // without it the session is in no worktree
 	}
-	return git.Worktree(folder)
+	return folder
 }
 
 // provesOnScreen reports whether the event proves that its conversation is on the screen: it is a

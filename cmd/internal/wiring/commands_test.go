@@ -179,7 +179,7 @@ func TestNetCommandsAreHandedOverWithAllArguments(t *testing.T) {
 			code := cli.Program{
 				Commands: commands(), Args: append(strings.Fields(call), "--config", "none.yml"), Stdout: stderr, Stderr: stderr,
 				Getenv: func(string) string { return "" },
-				BecomeNet: func(_ string, args []string) (int, error) {
+				BecomeNet: func(_ string, args []string, _ func(string) (string, error)) (int, error) {
 					got = args
 					return test.code, test.err
 				},

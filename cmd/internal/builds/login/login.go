@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
@@ -62,11 +63,14 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 	}
 
 	token, err := askTool(ctx, server, getenv)
+	refused, isRefused := errors.AsType[*searchpath.RefusedError](err)
 	switch {
 	case token.Value != "":
 		return token, nil
-	case err != nil && !errors.Is(err, exec.ErrNotFound):
+	case err != nil && !isNotFound(err):
 		return Token{}, err
+	case isRefused && server.TokenFile == "":
+		missing.Err = refused
 	case errors.Is(err, exec.ErrNotFound) && server.TokenFile == "":
 		missing.Err = errors.New(server.Tool + " is not installed")
 	}
@@ -78,6 +82,9 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 		source = "set " + variables[0]
 	}
 	missing.Remedy = source + ", or run: " + server.Fill(server.LoginCommand)
+	if isRefused {
+		missing.Remedy = source + ", or install " + server.Tool + " outside " + refused.Folder
+	}
 	return Token{}, missing
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/child"
@@ -25,7 +26,8 @@ const (
 )
 
 // askTool returns the token with which the forge's tool is logged in at a server. If the tool has no such login, both
-// results are zero. If it is not installed, the error is [exec.ErrNotFound].
+// results are zero. If it is not installed, the error is [exec.ErrNotFound]. If agents can
+// replace its only copy, the error is a [*searchpath.RefusedError].
 func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (_ Token, failure error) {
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
@@ -53,8 +55,9 @@ func askTool(ctx context.Context, server forges.Server, getenv func(string) stri
 
 // toolReply is what a tool has answered when asked for a token.
 type toolReply struct {
-	token, complaint               string
-	isJSON, isByBrowser, isMissing bool
+	token, complaint    string
+	isJSON, isByBrowser bool
+	notFound            error // why the tool was not started, as in askTool
 }
 
 func query(ctx context.Context, server forges.Server, call forges.TokenQuery, loginName string, getenv func(string) string) toolReply {
@@ -76,15 +79,24 @@ func query(ctx context.Context, server forges.Server, call forges.TokenQuery, lo
 	if exit, hasRun := errors.AsType[*exec.ExitError](err); hasRun {
 		return toolReply{complaint: strings.TrimSpace(string(exit.Stderr))}
 	}
-	return toolReply{isMissing: errors.Is(err, exec.ErrNotFound)}
+	if isNotFound(err) {
+		return toolReply{notFound: err}
+	}
+	return toolReply{}
+}
+
+// isNotFound reports whether an error says that there is no copy of a tool that may be run.
+func isNotFound(err error) bool {
+	_, isRefused := errors.AsType[*searchpath.RefusedError](err)
+	return isRefused || errors.Is(err, exec.ErrNotFound)
 }
 
 // failure returns the error for a reply without a token, or nil if the tool just has no login (WATCH-18.6).
 func (r toolReply) failure(server forges.Server, loginName string) error {
 	e := &domain.Error{Code: domain.IO, Text: server.Tool + " cannot give the token for " + server.Name, Remedy: "check the network, and that " + server.Tool + " works"}
 	switch {
-	case r.isMissing:
-		return exec.ErrNotFound
+	case r.notFound != nil:
+		return r.notFound
 	case r.complaint == "", regexp.MustCompile(noLoginPattern).MatchString(r.complaint):
 		return nil
 	case regexp.MustCompile(refusedRenewalPattern).MatchString(r.complaint):
@@ -97,9 +109,9 @@ func (r toolReply) failure(server forges.Server, loginName string) error {
 // repository, whose files could configure it, and without the variables that hold tokens, which it would
 // hand out for any server.
 func Tool(ctx context.Context, forge forges.Forge, getenv func(string) string, arguments ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
+	cmd := searchpath.Command(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
 	cmd.Dir = string(os.PathSeparator)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return slices.Contains(forge.Token.Variables, name) || slices.Contains(forge.Token.CloudVariables, name)
 	})

@@ -3,7 +3,6 @@ package poller
 import (
 	"cmp"
 	"context"
-	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/builds/login"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/child"
@@ -110,7 +110,7 @@ func sshHostname(ctx context.Context, alias string) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "ssh", "-G", alias)
+	cmd := searchpath.Command(ctx, "ssh", "-G", alias)
 	settings, _ := child.Output(cmd, time.Second) // if ssh is missing or fails, it prints no host name
 	for line := range strings.Lines(string(settings)) {
 		if name, ok := strings.CutPrefix(line, "hostname "); ok {

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // Program returns the name of the program that holds off sleep on this machine, or "" if there is none. On
@@ -97,7 +99,7 @@ func (h *Hold) Keep(ctx context.Context, program string, limit time.Duration) (e
 	}
 
 	ctx, stop := context.WithCancel(ctx)
-	cmd := exec.CommandContext(ctx, program, arguments(program, limit)...)
+	cmd := searchpath.Command(ctx, program, arguments(program, limit)...)
 	_, failed := cmd.StdinPipe() // it stays open until Wait returns
 	if failed == nil {
 		failed = cmd.Start()

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
@@ -21,8 +21,8 @@ import (
 func run(ctx context.Context, folder string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "git", append([]string{"--no-pager", "-c", "safe.bareRepository=explicit", "-C", folder}, args...)...)
-	cmd.Env = append(os.Environ(),
+	cmd := searchpath.Command(ctx, "git", append([]string{"--no-pager", "-c", "safe.bareRepository=explicit", "-C", folder}, args...)...)
+	cmd.Env = append(cmd.Environ(),
 		"GIT_NO_LAZY_FETCH=1", // a partial clone fetches the objects that it lacks
 		"GIT_ALLOW_PROTOCOL=", // older versions of git ignore the variable above, so allow no transport
 	)

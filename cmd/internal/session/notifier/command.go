@@ -3,12 +3,11 @@ package notifier
 import (
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/notify"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/domain"
 )
@@ -22,8 +21,9 @@ func Run(ctx context.Context, command []string, folder, text, link string) error
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	var stderr strings.Builder
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Dir, cmd.Env = folder, append(os.Environ(), notify.TextVariable+"="+text, notify.LinkVariable+"="+link)
+	cmd := searchpath.Command(ctx, command[0], command[1:]...)
+	cmd.Dir = folder
+	cmd.Env = append(cmd.Environ(), notify.TextVariable+"="+text, notify.LinkVariable+"="+link)
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second
 	switch err := process.RunInGroup(cmd, nil); {
 	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind

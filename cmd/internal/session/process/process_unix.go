@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // End asks a process to end.
@@ -35,6 +37,7 @@ func Exists(id int) bool {
 func Spawn(ctx context.Context, command []string, folder string, log *os.File) error {
 	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command...)...)
 	cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{Setsid: true}
+	cmd.Env = searchpath.BackgroundEnviron(ctx, cmd.Environ())
 	if log != nil {
 		cmd.Stderr = log
 	}

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -58,6 +59,7 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) (
 	for _, leave := range []uint32{windows.CREATE_BREAKAWAY_FROM_JOB, 0} {
 		cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], command[1:]...)
 		cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP | leave}
+		cmd.Env = searchpath.BackgroundEnviron(ctx, cmd.Environ())
 		if log != nil {
 			cmd.Stderr = log
 		}

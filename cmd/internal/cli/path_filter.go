@@ -1,0 +1,33 @@
+package cli
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
+	"github.com/tundish-go/tundish/internal/config"
+)
+
+// FilterPath makes a command find no program where agents can write (HOOK-9). startFolder returns the folder of
+// the session for which it runs. FilterPath itself reads nothing.
+func (env *Env) FilterPath(cmd *cobra.Command, startFolder func() string) {
+	newFilter := func(startFolders ...string) *searchpath.Filter {
+		sourcesFile, _ := config.UnderHome(config.SourcesFile, env.userHome) // without a home folder, there is none
+		return env.Sessions().PathFilter(sourcesFile, startFolders...)
+	}
+	ctx := searchpath.WithChoice(cmd.Context(), searchpath.Choice{StartFolder: startFolder, NewFilter: newFilter})
+	cmd.SetContext(ctx)
+	env.findProgram = func(program string) (string, error) { return searchpath.Find(ctx, program) }
+}
+
+// filtersPath reports whether a command runs outside the sandbox with an agent's PATH. doctor counts too, because it
+// must find what those commands find.
+func (env *Env) filtersPath(cmd *cobra.Command) bool {
+	return isHookCall(env.Args) || isUnattended(cmd) || cmd.Name() == "mcp" || cmd.Name() == "doctor"
+}
+
+func workingFolder() string {
+	folder, _ := os.Getwd() // a folder that is gone holds no program
+	return folder
+}
