@@ -230,6 +230,24 @@ func TestInterruptedJobLeavesItsWorkOnABranchAndGoesFirstAgain(t *testing.T) {
 	}
 }
 
+// Rules: WORK-8.5, WORK-8.19
+func TestInterruptionAfterACrashLeavesTheWorkOnABranch(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, "touch half; exit 1")
+	s.sh(`"$TUNDISH" --db t.db subscribe night --as worker --lease 10m`)
+	runner := s.startRunner("")
+	s.await("log", "it starts again in")
+	if got := s.sh("ls half; git branch --list 'unfinished/*'"); got != "half" {
+		t.Errorf("during the wait, the folder and the branches have:\n%s", got)
+	}
+
+	runner.Process.Signal(syscall.SIGTERM)
+	s.wantExit(runner, 143)
+	if got := s.sh(`git ls-tree --name-only $(git branch --list 'unfinished/*') half; ls half 2>/dev/null || true`); got != "half" {
+		t.Errorf("the branch and the folder have:\n%s", got)
+	}
+}
+
 // Rules: WORK-8.7, WORK-8.9
 func TestStoppedHookTakesNoEditOfTheChecklistWithIt(t *testing.T) {
 	t.Parallel()

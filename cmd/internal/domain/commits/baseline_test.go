@@ -19,7 +19,7 @@ func cleanStatus() Status {
 	}
 }
 
-func firstBaseline() Baseline { return Baseline{Branch: "night"}.Next(cleanStatus()) }
+func firstBaseline() Baseline { return Baseline{Branch: "night"}.Next(1, cleanStatus()) }
 
 func changing(changes ...Change) func(*Status) {
 	return func(s *Status) { s.Changes = changes }
@@ -83,19 +83,19 @@ func TestFilesThatAnUndoneJobHasHiddenAreSpared(t *testing.T) {
 	row := table.Of(t, Change{Path: "dist/app.js", IsUntracked: true}, func(change Change) string {
 		now := cleanStatus()
 		now.Changes = []Change{change}
-		baseline, uncovered := firstBaseline().AfterUndoing([]string{"dist/", ".env"}, now)
-		return fmt.Sprint(uncovered, " ", baseline.Next(now).ObstacleToStart(now).Paths)
+		baseline := firstBaseline().AfterUndoing([]string{"dist/", ".env"}, now)
+		return fmt.Sprint(PathsIn(baseline.Doubts(now, nil)), " ", baseline.Next(2, now).ObstacleToStart(now).Paths)
 	})
 	row("its output", "[dist/app.js] []", nil)
 	row("a file that it has not hidden", "[] [notes]", func(c *Change) { c.Path = "notes" })
 	row("a tracked file", "[] [dist/app.js]", func(c *Change) { c.IsUntracked = false })
-	row("one that was spared before", "[] []", func(c *Change) { c.Path = ".env" })
+	row("one that was spared before", "[cache/a] []", func(c *Change) { c.Path = "cache/a" })
 }
 
 // Rules: WORK-8.7
 func TestMovedChecklistStaysSparedInLaterJobs(t *testing.T) {
 	row := table.Of(t, Change{Path: "docs/TODO.md", IsUsers: true}, func(change Change) bool {
-		return firstBaseline().Next(Status{Changes: []Change{change}}).isSpared(Change{Path: change.Path})
+		return firstBaseline().Next(2, Status{Changes: []Change{change}}).isSpared(Change{Path: change.Path})
 	})
 	row("it is untracked", true, nil)
 	row("git has it", false, func(c *Change) { c.Old = Entry{Object: "abc"} })
@@ -132,7 +132,7 @@ func TestStagingOfAChange(t *testing.T) {
 	row("a deletion", "reset to ", func(c *Change) { c.IsDeleted = true })
 	row("the agent has staged it", "leave", func(c *Change) { c.IsStaged, c.IsUnstaged = true, false })
 	row("an ignored file", "leave", func(c *Change) { c.Path = ".env" })
-	row("one that the agent has moved", "leave", func(c *Change) { c.WasIgnored = true })
+	row("one that the agent has moved", "leave", func(c *Change) { c.MovedFrom = ".env" })
 	row("the agent has staged an ignored file", "reset to old", func(c *Change) { c.Path, c.IsStaged = ".env", true })
 	row("it has staged one that it ignores", "reset to old", func(c *Change) { c.IsIgnored, c.IsStaged = true, true })
 	row("the agent has staged the log", "reset to old", func(c *Change) { c.IsUsers, c.IsStaged = true, true })
@@ -155,14 +155,14 @@ func TestWhichCommitsOfAnAgentStay(t *testing.T) {
 	row("one with an ignored file", false, func(f *facts) { f.change.Path = ".env" })
 }
 
-// Each job ignores and exposes the files at random.
+// Each job is tried twice, ignores and exposes the files at random, and answers each question.
 // Rules: WORK-8.7
 func TestFileThatWasIgnoredIsNeverStagedInTheRun(t *testing.T) {
 	files := []string{".env", "cache/a", "cache/b/c", "src/key"}
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		baseline := Baseline{}.Next(Status{Ignored: []string{".env", "cache/", "src/key"}})
-		for range 6 {
+		baseline := Baseline{}.Next(1, Status{Ignored: []string{".env", "cache/", "src/key"}})
+		for job := range int64(6) {
 			now := Status{Changes: []Change{{Path: "src/work", IsUnstaged: true}}}
 			var exposed []string
 			for _, file := range files {
@@ -174,10 +174,12 @@ func TestFileThatWasIgnoredIsNeverStagedInTheRun(t *testing.T) {
 				now.Changes = append(now.Changes, Change{Path: file, IsUnstaged: true})
 			}
 
-			if added := baseline.Stage(now).Add; strings.Join(added, " ") != "src/work" || !slices.Equal(baseline.Exposed(now), exposed) {
-				t.Fatalf("seed %d: %+v stages %q and exposes %q", seed, now, added, baseline.Exposed(now))
+			doubts := baseline.Doubts(now, nil)
+			baseline = baseline.Answered(doubts)
+			if added := baseline.Stage(now).Add; strings.Join(added, " ") != "src/work" || !slices.Equal(PathsIn(doubts), exposed) {
+				t.Fatalf("seed %d: %+v stages %q and doubts %v", seed, now, added, doubts)
 			}
-			baseline = baseline.Next(now)
+			baseline = baseline.Next(job/2+1, now)
 		}
 	}
 }

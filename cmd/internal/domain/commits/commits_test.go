@@ -42,17 +42,18 @@ func TestJobKnowsItsCommit(t *testing.T) {
 }
 
 // Rules: WORK-8.3, WORK-8.4, WORK-8.6
-func TestSequelOfATry(t *testing.T) {
+func TestWhichFaultsGetAnotherAttempt(t *testing.T) {
 	type facts struct {
 		fault   Fault
 		attempt int
 	}
-	row := table.Of(t, facts{CheckFailed, 2}, func(f facts) Sequel { return SequelOf(f.fault, f.attempt, 3) })
-	row("a failed check", Repair, nil)
-	row("in the last attempt", End, func(f *facts) { f.attempt = 3 })
-	row("a crash", Restart, func(f *facts) { f.fault = ProgramFailed })
-	row("no change", End, func(f *facts) { f.fault = ChangedNothing })
-	row("an interruption", End, func(f *facts) { f.fault = NoFault })
+	row := table.Of(t, facts{CheckFailed, 2}, func(f facts) bool { return f.fault.IsRetried(f.attempt, 3) })
+	row("a failed check", true, nil)
+	row("in the last attempt", false, func(f *facts) { f.attempt = 3 })
+	row("a crash", true, func(f *facts) { f.fault = ProgramFailed })
+	row("a file in doubt", true, func(f *facts) { f.fault = InDoubt })
+	row("no change", false, func(f *facts) { f.fault = ChangedNothing })
+	row("an interruption", false, func(f *facts) { f.fault = NoFault })
 }
 
 // Rules: WORK-8.4, WORK-8.12

@@ -95,7 +95,7 @@ func (r *runner) checkBeforeJobs(ctx context.Context) error {
 			"commit a repair, or choose a check that passes")
 	}
 
-	err = r.worktree.Begin(ctx)
+	err = r.worktree.Begin(ctx, 0)
 	if obstacle, ok := errors.AsType[*worktree.ObstacleError](err); ok && obstacle.Cause == commits.Uncommitted {
 		return newRefusal(fmt.Sprintf("the check %q leaves changes that would enter each commit: %s", r.Check, listOf(obstacle.Paths)),
 			"add them to .gitignore and commit that, or commit the changes")

@@ -1,30 +1,25 @@
 package worktree
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 )
 
 func (w *Worktree) pathOf(name string) string { return filepath.Join(w.top, filepath.FromSlash(name)) }
 
-// digestOf gives the empty digest to a file that is absent or cannot be read.
-func (w *Worktree) digestOf(name string) string {
-	content, err := os.ReadFile(w.pathOf(name))
-	if err != nil {
-		return ""
-	}
-	return fmt.Sprintf("%x", sha256.Sum256(content))
-}
-
+// digestsOf gives the empty digest to a file that is absent or cannot be read.
 func (w *Worktree) digestsOf(names []string) map[string]string {
 	digests := map[string]string{}
 	for _, name := range names {
-		digests[name] = w.digestOf(name)
+		digests[name] = ""
+		if content, err := os.ReadFile(w.pathOf(name)); err == nil {
+			digests[name] = fmt.Sprintf("%x", sha256.Sum256(content))
+		}
 	}
 	return digests
 }
@@ -48,14 +43,20 @@ type knownFiles struct {
 	byBase  map[string][]knownFile
 }
 
+// identityOf returns nil for a missing file, which is the same as no other.
+func identityOf(fullPath string) fs.FileInfo {
+	info, _ := os.Lstat(fullPath)
+	os.SameFile(info, info) // Windows looks up the identity at its first use, by the path
+	return info
+}
+
 func (w *Worktree) identify(names []string) knownFiles {
 	files := knownFiles{byStamp: map[stamp][]knownFile{}, byBase: map[string][]knownFile{}}
 	for _, name := range names {
-		info, err := os.Lstat(w.pathOf(name))
-		if err != nil {
+		info := identityOf(w.pathOf(name))
+		if info == nil {
 			continue
 		}
-		os.SameFile(info, info) // Windows looks up the identity at its first use, by the path
 
 		file, base := knownFile{name, info}, path.Base(name)
 		files.all = append(files.all, file)
@@ -67,14 +68,18 @@ func (w *Worktree) identify(names []string) knownFiles {
 
 // originOf returns the name that a file or a folder had when the job began, or "" if it is not among the known ones.
 func (w *Worktree) originOf(name string, known knownFiles) string {
-	info, err := os.Lstat(w.pathOf(name))
-	if err != nil {
+	info := identityOf(w.pathOf(name))
+	if info == nil {
 		return ""
 	}
-	isSame := func(file knownFile) bool { return os.SameFile(info, file.info) }
-	for _, candidates := range [][]knownFile{known.byStamp[stampOf(info)], known.byBase[path.Base(name)]} {
-		if i := slices.IndexFunc(candidates, isSame); i >= 0 {
-			return candidates[i].name
+	return cmp.Or(nameAmong(known.byStamp[stampOf(info)], info), nameAmong(known.byBase[path.Base(name)], info))
+}
+
+// nameAmong returns the name of the first of some files that has an identity, or "".
+func nameAmong(files []knownFile, identity fs.FileInfo) string {
+	for _, file := range files {
+		if os.SameFile(identity, file.info) {
+			return file.name
 		}
 	}
 	return ""

@@ -56,10 +56,9 @@ func settings(runsHooks bool) (flags []string) {
 type call struct {
 	args      []string
 	input     string
-	variables []string // they overrule the user's
-	index     string   // the file that replaces the index; empty for none
-	folder    string   // empty for the top of the worktree
-	runsHooks bool     // or asks where they are
+	index     string // the file that replaces the index; empty for none
+	folder    string // empty for the top of the worktree
+	runsHooks bool   // or asks where they are
 }
 
 // run is the only function that starts git. Like a job's program, git gets no Ctrl-C from the terminal, and does not
@@ -69,7 +68,6 @@ func (w *Worktree) run(ctx context.Context, c call, stdout, stderr io.Writer, dr
 		"GIT_OPTIONAL_LOCKS=1", // git status must refresh the index, or each call would read the changed files again
 		"GIT_EDITOR=:",         // as git commit tells its hooks
 	)
-	env = append(env, c.variables...)
 	if c.index != "" {
 		env = append(env, "GIT_INDEX_FILE="+w.pathForHooks(c.index))
 	}

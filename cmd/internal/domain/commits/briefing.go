@@ -1,0 +1,64 @@
+package commits
+
+import "fmt"
+
+// maxListedDoubts limits each list of files that stay out whether the agent reads of them or not.
+const maxListedDoubts = 50
+
+// Briefing is what an attempt is told about the earlier ones (WORK-8.19). The fields are in the order of events.
+type Briefing struct {
+	WasUndone           bool
+	Step, State, Output string // of the check or git commit, if that has failed
+	Doubts              []Doubt
+	WasCutOff           bool // by a crash or a timeout
+}
+
+// String returns the text that follows the job. It is empty for the zero value.
+func (b Briefing) String() (text string) {
+	if b.WasUndone {
+		text += "\n\nAn earlier attempt at this job was stopped and undone, except for files that git ignores. It may have moved or replaced some of those. Look at them before you repeat a step, so that you do not overwrite the only copy of one."
+	}
+	if b.Step != "" {
+		text += fmt.Sprintf("\n\nThe changes of an earlier attempt are still in the folder, but %s has failed (%s). Repair them.", b.Step, b.State)
+	} else if len(b.Doubts) > 0 {
+		text += "\n\nAn earlier attempt has finished its work on this job, and its changes are still in the folder, so do not start over."
+	}
+	if b.Output != "" {
+		text += " Its output ends with:\n\n" + b.Output
+	}
+	if len(b.Doubts) > 0 {
+		text += "\n\nThe changes will be committed for you. First check that .gitignore is right for the files below, whose paths begin at the top of the repository. Secrets and local data must stay out of git. Do not stage, commit or delete these files." +
+			b.list(Staged, "Git ignores these files, but they were staged. They will not be committed while git ignores them. If one belongs in git, as a test fixture does, change .gitignore so that git no longer ignores that file. Otherwise do nothing.") +
+			b.list(Uncovered, "Git ignored these files or their folders before the job, and no longer does. They will not be committed, whatever you do. Add them to .gitignore, so that nobody commits them by accident. The exception is a file that the job is meant to bring into git: do not ignore that, and say that the user must commit it.") +
+			b.list(Namesake, "These files are new, and each has the name of an ignored file that has vanished. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
+	}
+	if b.WasCutOff {
+		text += "\n\nThe last attempt was cut off. Whatever it has changed is still in the folder. Look at that first, and then finish the job."
+	}
+	return text
+}
+
+// list returns a paragraph about the doubts of one kind, or "". It omits no namesake, because silence commits those.
+func (b Briefing) list(kind DoubtKind, explanation string) string {
+	doubts := OfKind(kind, b.Doubts)
+	if len(doubts) == 0 {
+		return ""
+	}
+
+	text := "\n\n" + explanation
+	for i, doubt := range doubts {
+		if i == maxListedDoubts && kind != Namesake {
+			return text + fmt.Sprintf("\n- and %d more", len(doubts)-i)
+		}
+		text += fmt.Sprintf("\n- %q", doubt.Path)
+		switch {
+		case kind == Staged && doubt.WasIgnored:
+			text += " (stays out whatever .gitignore says, because it or its folder existed and was ignored before the job)"
+		case kind == Namesake:
+			text += fmt.Sprintf(" (%q has vanished)", doubt.Origin)
+		case kind == Uncovered && doubt.Origin != "" && doubt.Origin != doubt.Path:
+			text += fmt.Sprintf(" (was ignored as %q)", doubt.Origin)
+		}
+	}
+	return text
+}

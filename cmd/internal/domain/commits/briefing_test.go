@@ -1,0 +1,64 @@
+package commits
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// Rules: WORK-8.3, WORK-8.19
+func TestWhatAnAttemptIsTold(t *testing.T) {
+	topics := regexp.MustCompile(`undone|make has failed \(exit status 2\)|ends with:\n\nFAIL|do not start over|check that \.gitignore|cut off`)
+	row := table.Of(t, Briefing{}, func(b Briefing) string { return strings.Join(topics.FindAllString(b.String(), -1), "; ") })
+	doubts := []Doubt{{Path: "a", Kind: Staged}}
+
+	row("an undo", "undone", func(b *Briefing) { b.WasUndone = true })
+	row("a crash", "cut off", func(b *Briefing) { b.WasCutOff = true })
+	row("a silent check", "make has failed (exit status 2)", func(b *Briefing) { b.Step, b.State = "make", "exit status 2" })
+	row("a question", "do not start over; check that .gitignore", func(b *Briefing) { b.Doubts = doubts })
+	row("a check, a question and a crash", "make has failed (exit status 2); ends with:\n\nFAIL; check that .gitignore; cut off", func(b *Briefing) {
+		*b = Briefing{Step: "make", State: "exit status 2", Output: "FAIL", Doubts: doubts, WasCutOff: true}
+	})
+
+	if text := (Briefing{}).String(); text != "" {
+		t.Errorf("the first attempt reads %q", text)
+	}
+}
+
+// Rules: WORK-8.18
+func TestEachFileIsListedUnderItsKindOfDoubt(t *testing.T) {
+	const staged, uncovered, namesake = "but they were staged", "and no longer does", "If it is source code, it may simply stay"
+	for _, c := range []struct {
+		doubt             Doubt
+		explanation, line string
+	}{
+		{Doubt{Path: "a.log", Kind: Staged}, staged, `- "a.log"`},
+		{Doubt{Path: ".env", Kind: Staged, WasIgnored: true}, staged, `- ".env" (stays out whatever .gitignore says, because it or its folder existed and was ignored before the job)`},
+		{Doubt{Path: "a\nb", Kind: Uncovered, WasIgnored: true}, uncovered, `- "a\nb"`},
+		{Doubt{Path: ".env", Kind: Uncovered, Origin: ".env", WasIgnored: true}, uncovered, `- ".env"`},
+		{Doubt{Path: "certs/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "certs/a" (was ignored as "keys")`},
+		{Doubt{Path: "src/a", Kind: Namesake, Origin: "draft/a"}, namesake, `- "src/a" ("draft/a" has vanished)`},
+	} {
+		paragraphs := strings.Split(Briefing{Doubts: []Doubt{c.doubt}}.String(), "\n\n")[3:]
+		explanation, line, _ := strings.Cut(paragraphs[0], "\n")
+		if len(paragraphs) != 1 || !strings.Contains(explanation, c.explanation) || line != c.line {
+			t.Errorf("%+v: got %q", c.doubt, paragraphs)
+		}
+	}
+}
+
+// Rules: WORK-8.18
+func TestOnlyFilesThatStayOutAreCounted(t *testing.T) {
+	for kind, lastLine := range map[DoubtKind]string{Staged: "- and 2 more", Uncovered: "- and 2 more", Namesake: `- "51" ("" has vanished)`} {
+		var briefing Briefing
+		for i := range maxListedDoubts + 2 {
+			briefing.Doubts = append(briefing.Doubts, Doubt{Path: fmt.Sprint(i), Kind: kind})
+		}
+		if text := briefing.String(); !strings.HasSuffix(text, lastLine) {
+			t.Errorf("kind %d: got %s", kind, text)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package commits
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// Doubt is a file that git add --all would commit, but that the runner holds back, and asks the agent about (WORK-8.18).
+type Doubt struct {
+	Path       string
+	Kind       DoubtKind
+	Origin     string // the ignored path from which it has moved, or whose name it has; empty for none
+	WasIgnored bool   // when the job began, so that no answer brings it into git
+}
+
+// DoubtKind says why a file is in doubt. The zero value stands for a file that is not.
+type DoubtKind uint8
+
+// The values of DoubtKind.
+const (
+	Staged    DoubtKind = iota + 1 // git ignores it, but it was staged
+	Uncovered                      // git ignored it, and no longer does
+	Namesake                       // it is new, and has the name of an ignored file that has vanished
+)
+
+// doubtAbout decides which kind of doubt there is about a file. Only the one that rests on a name ends with an answer.
+func (b Baseline) doubtAbout(change Change) Doubt {
+	_, isSkipped := b.skipped[change.Path]
+	vanished := cmp.Or(change.NamesakeOf, b.namesakes[change.Path])
+	doubt := Doubt{Path: change.Path, Origin: change.MovedFrom, WasIgnored: change.MovedFrom != "" || IsWithin(change.Path, b.ignored)}
+	switch {
+	case change.IsUsers || isSkipped:
+	case change.IsIgnored:
+		doubt.Kind = Staged
+	case doubt.WasIgnored:
+		doubt.Kind = Uncovered
+	case change.IsNew() && vanished != "" && !b.answered[change.Path]:
+		doubt.Kind, doubt.Origin = Namesake, vanished
+	}
+	return doubt
+}
+
+// Doubts returns those about the files in the folder, in the order of their paths. earlier is its last result for the
+// job, which has the ignored files that the runner has unstaged since.
+func (b Baseline) Doubts(now Status, earlier []Doubt) []Doubt {
+	byPath, ignored := map[string]Doubt{}, SetOf(now.Ignored)
+	for _, doubt := range earlier {
+		if doubt.Kind == Staged && IsWithin(doubt.Path, ignored) {
+			byPath[doubt.Path] = doubt
+		}
+	}
+	for _, change := range now.Changes {
+		if doubt := b.doubtAbout(change); doubt.Kind != 0 && !change.IsDeleted {
+			byPath[doubt.Path] = doubt
+		}
+	}
+	return slices.SortedFunc(maps.Values(byPath), func(a, b Doubt) int { return cmp.Compare(a.Path, b.Path) })
+}
+
+// Questions returns the doubts that the agent has not answered, and that no earlier job has left.
+func (b Baseline) Questions(doubts []Doubt) []Doubt {
+	return slices.DeleteFunc(slices.Clone(doubts), func(doubt Doubt) bool { return b.answered[doubt.Path] || b.inherited[doubt.Path] })
+}
+
+// Answered returns the baseline after an attempt that was asked about some files has run to its end.
+func (b Baseline) Answered(asked []Doubt) Baseline {
+	b.answered = SetOf(slices.AppendSeq(PathsIn(asked), maps.Keys(b.answered)))
+	return b
+}
+
+// OfKind returns some of the doubts.
+func OfKind(kind DoubtKind, doubts []Doubt) []Doubt {
+	return slices.DeleteFunc(slices.Clone(doubts), func(doubt Doubt) bool { return doubt.Kind != kind })
+}
+
+// PathsIn returns those of some doubts.
+func PathsIn(doubts []Doubt) (paths []string) {
+	for _, doubt := range doubts {
+		paths = append(paths, doubt.Path)
+	}
+	return paths
+}
