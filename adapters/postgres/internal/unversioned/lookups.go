@@ -46,19 +46,19 @@ func lookUpBindingsFunction() string {
 }
 
 func lookUpLeasesFunction() string {
-	return lookupFunction("SETOF lease", `SELECT l.* FROM `+selectedBindings+`,
+	return lookupFunction(leaseColumns, `SELECT l.* FROM `+selectedBindings+`,
     LATERAL (SELECT * FROM lease WHERE subscription = ANY(ARRAY[b.subscription]) ORDER BY subscription, item LIMIT 33) AS l
   ORDER BY l.item`)
 }
 
 func lookUpAcksFunction() string {
-	return lookupFunction("SETOF ack", `SELECT a.* FROM `+selectedSubscriptions+`,
+	return lookupFunction(ackColumns, `SELECT a.* FROM `+selectedSubscriptions+`,
     LATERAL (SELECT * FROM ack WHERE subscription = ANY(ARRAY[s.name]) AND item > GREATEST(s.scan, b.position) ORDER BY subscription, item LIMIT 33) AS a
   ORDER BY a.item`)
 }
 
 func lookUpItemsFunction() string {
-	return lookupFunction("SETOF item", `SELECT i.* FROM (
+	return lookupFunction(itemColumns, `SELECT i.* FROM (
     SELECT s.queue, min(GREATEST(s.scan, b.position)) AS after FROM `+selectedSubscriptions+` GROUP BY s.queue) AS q,
     LATERAL (SELECT id, queue, seq, created, expires, key, CASE WHEN octet_length(payload) <= 4096 THEN payload END
       FROM item WHERE queue = ANY(ARRAY[q.queue]) AND id > q.after ORDER BY queue, id LIMIT 9) AS i
