@@ -11,6 +11,7 @@ func TestOnlyLinksAreWiderThanTheTerminal(t *testing.T) {
 		tone   = "\U0001f3fd"
 		thumb  = "\U0001f44d" + tone
 		blank  = "\u2800"
+		number = "\u0600" // a format character that takes a column
 		indent = "  "
 	)
 	for text, want := range map[string]string{
@@ -19,6 +20,8 @@ func TestOnlyLinksAreWiderThanTheTerminal(t *testing.T) {
 		"日本語日本語 a":                    "日本語日本|語 a",
 		"a日本語日本語":                     "a日本語日|本語",
 		strings.Repeat(tone, 6):       strings.Repeat(tone, 5) + "|" + tone,
+		strings.Repeat(number, 11):    strings.Repeat(number, 10) + "|" + number,
+		"䷀䷀䷀㉈㉈㉈":                      "䷀䷀䷀㉈㉈|㉈",
 		thumb + thumb + " " + thumb:   thumb + thumb + "|" + thumb,
 		"see https://a.test/b/c now":  "see|https://a.test/b/c|now",
 		"http://a.test:3000/b":        "http://a.test:3000/b",
