@@ -1,9 +1,12 @@
 package mcpserver
 
 import (
+	"bytes"
 	"encoding/json"
-	"strconv"
-	"strings"
+	"errors"
+	"io"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -30,56 +33,32 @@ func (d document) MarshalJSON() ([]byte, error) {
 // twice as much.
 const maxPortableDepth = 64
 
-// isPortable reports whether every host can parse the document. It scans the bytes, because decoding the tokens
-// of a large payload would cost more than all other work for its job.
+// isPortable reports whether every host can parse the document. That excludes a stored payload that is damaged.
 func (d document) isPortable() bool {
-	if !json.Valid(d) { // a stored payload may be damaged
+	// The decoder reads a bytes.Buffer in place, whereas it would copy from another reader.
+	tokens := jsontext.NewDecoder(bytes.NewBuffer(d), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	for {
+		token, err := tokens.ReadToken()
+		if err != nil {
+			return false
+		}
+		if tokens.StackDepth() > maxPortableDepth || isOutOfRange(token) {
+			return false
+		}
+		if isComplete := tokens.StackDepth() == 0; isComplete {
+			_, err := tokens.ReadToken()
+			return errors.Is(err, io.EOF)
+		}
+	}
+}
+
+// isOutOfRange reports whether a token is a number that is too large for a float64.
+func isOutOfRange(token jsontext.Token) bool {
+	if token.Kind() != jsontext.KindNumber {
 		return false
 	}
-
-	depth := 0
-	for at := 0; at < len(d); {
-		next := at + 1
-		switch d[at] {
-		case '"':
-			next = d.endOfString(at)
-		case '[', '{':
-			depth++
-			if depth > maxPortableDepth {
-				return false
-			}
-		case ']', '}':
-			depth--
-		case '0', '1', '2', '3', '4', '5', '6', '7', '8', '9': // the sign makes no difference to the range
-			next = d.endOfNumber(at)
-			if _, err := strconv.ParseFloat(string(d[at:next]), 64); err != nil {
-				return false
-			}
-		}
-		at = next
-	}
-	return true
-}
-
-// endOfString returns the offset after the string that begins at start. The document must be valid.
-func (d document) endOfString(start int) int {
-	at := start + 1
-	for d[at] != '"' {
-		if d[at] == '\\' {
-			at++
-		}
-		at++
-	}
-	return at + 1
-}
-
-// endOfNumber returns the offset after the number that begins at start.
-func (d document) endOfNumber(start int) int {
-	at := start
-	for at < len(d) && strings.IndexByte("0123456789.eE+-", d[at]) >= 0 {
-		at++
-	}
-	return at
+	_, err := token.Float()
+	return err != nil
 }
 
 // Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
