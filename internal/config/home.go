@@ -1,8 +1,9 @@
 package config
 
 import (
-	"path/filepath"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // UnderHome replaces a leading ~/ in a path with the home folder. Shells do that too, but not in an
@@ -13,5 +14,5 @@ func UnderHome(path string, home func() (string, error)) (string, error) {
 		return path, nil
 	}
 	folder, err := home()
-	return filepath.Join(folder, rest), err
+	return syspath.Join(folder, rest), err
 }

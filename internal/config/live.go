@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"sync"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Live provides the settings that a running process must keep up to date, by reloading the
@@ -38,7 +38,7 @@ func Follow(settings Config, path string, home func() (string, error)) *Live {
 // remembers retention limits under this name, to tell apart the configurations that use it (RET-5).
 func (l *Live) Owner() string {
 	host, _ := os.Hostname() // without a host name, the path must do
-	absolute, _ := filepath.Abs(l.path())
+	absolute, _ := syspath.Abs(l.path())
 	return host + ":" + cmp.Or(absolute, l.path())
 }
 

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -15,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/adoption"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // An inbox has an identity, and a name by which rows address it (LIB-8.5). Release 0.5.0 knows only the
@@ -82,7 +82,7 @@ func newIdentity(ctx context.Context, in *app.Inbox, path string, named inbox.St
 // pathOf returns the FirstPath of an inbox that is created in a file, or at the address of a server.
 func pathOf(location string) (string, error) {
 	if !address.Is(location) {
-		return filepath.Abs(location)
+		return syspath.Abs(location)
 	}
 	server, _, err := address.CutPassword(location)
 	return fmt.Sprintf("server %.8x", sha256.Sum256([]byte(server))), err // its parameters may be secret too

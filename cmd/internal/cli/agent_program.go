@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -53,7 +54,7 @@ func programPathFor(h host.Host) string {
 	// Unlike os.Executable, this keeps the links in the hook's path, which init --allow has permitted.
 	self, err := exec.LookPath(os.Args[0])
 	if err == nil {
-		self, err = filepath.Abs(self)
+		self, err = syspath.Abs(self)
 	}
 	if name := strings.TrimSuffix(filepath.Base(self), ".exe"); err != nil || strings.TrimSuffix(name, "-net") != inbox.Program {
 		return ""

@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Configuration returns the configuration, and the database's path or address (CFG-1, CFG-2). It
@@ -48,7 +49,7 @@ func UnderHome(path string) (string, error) { return config.UnderHome(path, home
 // secrets. It is the folder of the file in --config, or else that of the default database.
 func (env *Env) PrivateFolder() (string, error) {
 	path, err := UnderHome(cmp.Or(env.global.config, config.DefaultDatabase))
-	return filepath.Dir(path), err
+	return syspath.Dir(path), err
 }
 
 // LocalPath returns the path beside which this machine keeps its own files about a database, such

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // CheckServersApproved returns an error if a sandboxed agent may have changed watch.hosts, the list
@@ -55,7 +56,7 @@ func (env *Env) configurationInProject() bool {
 		return false
 	}
 	file, _ := env.ConfigurationFile() // it was read
-	file, _ = filepath.Abs(file)
+	file, _ = syspath.Abs(file)
 	if own, _ := env.UserFile(); file == own {
 		return false
 	}

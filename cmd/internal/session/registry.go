@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/sources"
 	"github.com/tundish-go/tundish/cmd/internal/session/turns"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 type (
@@ -46,7 +47,7 @@ type Registry struct {
 // server is true, the database is on a server, and local is a path on this machine that identifies
 // it and determines where its lock files go.
 func Open(home, local string, server bool) *Registry {
-	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
+	absolute, _ := syspath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
 	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Database: database, Server: server}
 	traces := new(screen.Traces)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // tempExtension ends the name of a temporary file, which is TARGET.NUMBER.part.
@@ -20,14 +22,14 @@ func Abandoned(path string) (left []string) {
 	if err != nil {
 		return nil
 	}
-	folder, err := os.ReadDir(filepath.Dir(path))
+	folder, err := os.ReadDir(syspath.Dir(path))
 	if err != nil {
 		return nil
 	}
 	for _, entry := range folder {
 		suffix, ours := strings.CutPrefix(entry.Name(), filepath.Base(path))
 		if ours && isTempSuffix(suffix) {
-			left = append(left, abandonedAt(filepath.Join(filepath.Dir(path), entry.Name()), suffix)...)
+			left = append(left, abandonedAt(filepath.Join(syspath.Dir(path), entry.Name()), suffix)...)
 		}
 	}
 	return left
@@ -81,7 +83,7 @@ func abandonedAt(name, tempSuffix string) (left []string) {
 // linkBeside creates a symbolic link to the temporary file beside path, where Abandoned finds it.
 // If that fails, the temporary file can only be found in its own folder.
 func (f *File) linkBeside(path string) {
-	temp, err := filepath.Abs(f.Name())
+	temp, err := syspath.Abs(f.Name())
 	if err != nil {
 		return
 	}

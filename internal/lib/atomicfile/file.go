@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"syscall"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Options say how a file is written. The zero value makes a new file that only its owner
@@ -49,7 +51,7 @@ func Create(path string, o Options) (*File, error) {
 		}
 	}
 
-	temp, err := createLocked(filepath.Dir(target), filepath.Base(target)+".*"+tempExtension)
+	temp, err := createLocked(syspath.Dir(target), filepath.Base(target)+".*"+tempExtension)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ func (f *File) CommitAs(name string) error {
 	if err := Rename(f.Name(), name, f.replace); err != nil {
 		return err
 	}
-	SyncFolder(filepath.Dir(name))
+	SyncFolder(syspath.Dir(name))
 	return nil
 }
 
@@ -166,16 +168,13 @@ func SyncFolder(path string) {
 }
 
 // Resolve follows path while it is a symbolic link, even if the final target does not exist. Links
-// among its parent folders stay as they are.
+// among its parent folders stay as they are, unless ".." leaves them.
 func Resolve(path string) (string, error) {
 	const most = 40 // the limit of Linux
 	for range most {
-		to, err := os.Readlink(path)
+		to, err := syspath.ReadLink(path)
 		if err != nil {
 			return path, nil // it is not a link; any other problem will show when the path is used
-		}
-		if !filepath.IsAbs(to) {
-			to = filepath.Join(filepath.Dir(path), to)
 		}
 		path = to
 	}

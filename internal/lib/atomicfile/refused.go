@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Refused returns the system's error if this process may not create a file in the folder of path.
@@ -13,7 +15,7 @@ import (
 // file, because file modes do not show what a sandbox forbids. For other failures, such as a full
 // disk, it returns nil.
 func Refused(path string) error {
-	folder := filepath.Dir(path)
+	folder := syspath.Dir(path)
 	probe, err := os.CreateTemp(folder, filepath.Base(path)+".*.part")
 	switch {
 	case err == nil:

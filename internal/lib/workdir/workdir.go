@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Folder is an earlier working folder. The zero value stands for whichever is the current one.
@@ -42,7 +44,7 @@ func (f Folder) Resolve(path string) string {
 	}
 	isRelative := path != "" && !os.IsPathSeparator(path[0]) && filepath.VolumeName(path) == ""
 	if dir := f.Dir(); isRelative && dir != "" {
-		return filepath.Join(dir, path)
+		return syspath.Join(dir, path)
 	}
 	return path
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -82,8 +83,8 @@ func isReservedBySQLite(env *cli.Env, path string) bool {
 	if !ours || !isSideFile {
 		return false
 	}
-	folder, err := os.Stat(filepath.Dir(path))
-	own, ownErr := os.Stat(filepath.Dir(database))
+	folder, err := os.Stat(syspath.Dir(path))
+	own, ownErr := os.Stat(syspath.Dir(database))
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 

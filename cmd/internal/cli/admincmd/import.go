@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Import returns the command tundish import.
@@ -90,7 +90,7 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 // reads it twice.
 func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	_, database, _ := env.Configuration() // opening the database reports the error
-	folder := filepath.Dir(env.LocalPath(database))
+	folder := syspath.Dir(env.LocalPath(database))
 
 	if len(args) == 0 || args[0] == "-" {
 		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")

@@ -3,7 +3,6 @@ package admincmd
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Man returns the hidden command tundish gen-man.
@@ -27,7 +27,7 @@ func Man(env *cli.Env) *cobra.Command {
 				return &domain.Error{Code: domain.IO, Text: "the man pages cannot be written", Err: err}
 			}
 			for _, page := range pages {
-				path := filepath.Join(args[0], manName(page)+".1")
+				path := syspath.Join(args[0], manName(page)+".1")
 				if err := os.WriteFile(path, []byte(manPage(page, env.Version)), 0o644); err != nil {
 					return &domain.Error{Code: domain.IO, Text: "the man pages cannot be written", Err: err}
 				}

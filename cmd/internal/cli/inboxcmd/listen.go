@@ -2,7 +2,6 @@ package inboxcmd
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Listen returns the command tundish listen.
@@ -87,7 +87,7 @@ const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_reque
 func printListenInstructions(env *cli.Env, settings config.Listen, withSecrets []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
 	for i, hook := range settings.Webhooks {
-		path, err := filepath.Abs(hook.SecretFile) // another terminal may be in another folder
+		path, err := syspath.Abs(hook.SecretFile) // another terminal may be in another folder
 		if err != nil {
 			path = hook.SecretFile
 		}

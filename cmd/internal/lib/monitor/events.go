@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/fsnotify/fsnotify"
+
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // These are the timings of Next.
@@ -41,7 +43,7 @@ func NewEvents(path string, lost func(error)) *Events {
 	// The caller's first probe may miss the changes of a writer that had begun before, and no
 	// notification would follow. So the next probes come soon too.
 	w := &Events{path: path, onLost: lost, pause: burstDelay}
-	if absolute, err := filepath.Abs(path); err == nil {
+	if absolute, err := syspath.Abs(path); err == nil {
 		w.path = absolute
 	}
 	notify, err := fsnotify.NewWatcher()

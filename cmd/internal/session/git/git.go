@@ -17,6 +17,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Resolve returns a path without symbolic links. The last parts of the path need not exist.
@@ -63,7 +64,7 @@ func absoluteFrom(folder, path string) string {
 	if filepath.IsAbs(path) {
 		return path
 	}
-	return filepath.Join(folder, path)
+	return syspath.Clean(syspath.Join(folder, path))
 }
 
 // gitFolder returns where git keeps the HEAD of a worktree.

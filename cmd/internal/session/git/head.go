@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // Head is the commit that a worktree has checked out, with the branches on servers that it belongs to.
@@ -22,7 +22,7 @@ type Head struct {
 
 // HeadOf returns the Head of the worktree that contains a folder.
 func HeadOf(ctx context.Context, folder string) (head Head, err error) {
-	folder, _ = filepath.Abs(folder) // without a working folder, git fails
+	folder, _ = syspath.Abs(folder) // without a working folder, git fails
 	if head.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
 		return head, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
@@ -50,7 +50,7 @@ func branchesWith(ctx context.Context, folder, commit string) (branches []sessio
 // PushedFrom returns the branches that were pushed after since from the worktree of a folder. A
 // push counts if that worktree has had the pushed commit checked out.
 func PushedFrom(ctx context.Context, folder string, since time.Time) (branches []session.Upstream) {
-	folder, _ = filepath.Abs(folder) // without a working folder there are none
+	folder, _ = syspath.Abs(folder) // without a working folder there are none
 	history, remotes := HistoryOf(Worktree(folder)), Remotes{}
 	for _, push := range recentPushes(history, since) {
 		if !history.Sighting(push.Commit).Had {

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -124,7 +125,7 @@ func isLocked(folder, name string) (locked, known bool) {
 // openLockFile opens a file for locking. It follows no link out of the database's folder, and does
 // not block on a named pipe.
 func openLockFile(folder, name string, flag int) (*os.File, error) {
-	root, err := os.OpenRoot(filepath.Dir(folder))
+	root, err := os.OpenRoot(syspath.Dir(folder))
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/activetime"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -25,7 +26,7 @@ func sessionFile(name, id string) string { return name + "@" + id + sessionSuffi
 // session's name.
 func (m LockFiles) AddSession(name, id string) {
 	if m.server { // for a database in a file, the parent folder exists already
-		_ = os.MkdirAll(filepath.Dir(m.folder), 0o700)
+		_ = os.MkdirAll(syspath.Dir(m.folder), 0o700)
 	}
 	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
 	if file, err := openLockFile(m.folder, sessionFile(name, id), os.O_CREATE); err == nil {
@@ -63,7 +64,7 @@ func (m LockFiles) RemoveSession(name, id string) {
 // change applies a file operation to a lock file, without following links out of the database's
 // folder.
 func (m LockFiles) change(name string, do func(root *os.Root, path string) error) error {
-	root, err := os.OpenRoot(filepath.Dir(m.folder))
+	root, err := os.OpenRoot(syspath.Dir(m.folder))
 	if err != nil {
 		return err
 	}
