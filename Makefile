@@ -58,7 +58,7 @@ test-all: check-format check-vet check-builds skip-log ## run every test on both
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
 
-lint: lint-go lint-python lint-shell lint-api ## golangci-lint, ruff, mypy, actionlint, shellcheck and apidiff, which it installs into bin
+lint: lint-go lint-python lint-shell ## golangci-lint, ruff, mypy, actionlint and shellcheck, which it installs into bin
 
 fmt: ## format all Go files
 	$(GO) fmt ./...

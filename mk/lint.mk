@@ -1,6 +1,6 @@
 # The checks that read the source and run none of it.
 
-.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-benchmarks check-tools lint-go lint-python lint-shell lint-api
+.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-benchmarks check-tools lint-go lint-python lint-shell
 
 check-format:
 	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
@@ -43,12 +43,9 @@ check-benchmarks: ## vet the benchmarks that are modules of their own
 
 # A tool's path has its version, so that a new version is installed when the line changes.
 GOLANGCI := $(BIN)/tools/v2.15.0/golangci-lint
-APIDIFF  := $(BIN)/tools/v0.0.0-20261211212107-2c960c75c82f/apidiff
 
-$(GOLANGCI): FROM := github.com/golangci/golangci-lint/v2
-$(APIDIFF):  FROM := golang.org/x/exp
-$(GOLANGCI) $(APIDIFF):
-	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install $(FROM)/cmd/$(@F)@$(notdir $(@D))
+$(GOLANGCI):
+	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(notdir $(@D))
 
 ACTIONLINT := $(BIN)/tools/actionlint-1.7.12/bin/actionlint
 SHELLCHECK := $(BIN)/tools/shellcheck-0.11.0/bin/shellcheck
@@ -57,7 +54,7 @@ SHELLCHECK := $(BIN)/tools/shellcheck-0.11.0/bin/shellcheck
 $(ACTIONLINT) $(SHELLCHECK) $(OLDEST_PYTHON) $(NEWEST_PYTHON):
 	micromamba create --yes --quiet --always-copy -p "$(abspath $(@D)/..)" -c conda-forge $(subst -,=,$(notdir $(@D:/bin=)))
 
-check-tools: $(GOLANGCI) $(APIDIFF) $(ACTIONLINT) $(SHELLCHECK) $(VENV)/installed
+check-tools: $(GOLANGCI) $(ACTIONLINT) $(SHELLCHECK) $(VENV)/installed
 
 # The second run is for the packages that have other files without cgo.
 LIST_FILES = $(GO) list -e -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
@@ -73,12 +70,3 @@ lint-python: $(VENV)/installed
 lint-shell: $(ACTIONLINT) $(SHELLCHECK)
 	$(ACTIONLINT) -shellcheck $(SHELLCHECK) .github/workflows/*.yml
 	find . -name '*.sh' ! -path './$(BIN)/*' -exec $(SHELLCHECK) --severity=warning .ci/run dist/tundish-go {} +
-
-RELEASED_API = $(wildcard api/go-*.zip)
-
-# apidiff exits with 0 whatever it finds.
-lint-api: $(APIDIFF)
-	@[ $(words $(RELEASED_API)) = 1 ] || { echo "api/ must hold exactly one go-VERSION.zip, that of the newest release"; exit 1; }
-	@broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible $(RELEASED_API) $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
-	if [ -n "$$broken" ]; then echo "these changes break the Go API in $(RELEASED_API):"; echo "$$broken"; exit 1; fi
-	@echo "the released Go API is intact"

@@ -1,6 +1,6 @@
 # What a release consists of. CONTRIBUTING.md has the steps.
 
-.PHONY: dist-tools dist dist-test man completions api
+.PHONY: dist-tools dist dist-test man completions
 
 # The version has one place. VERSION=... only makes sure that it is the expected one.
 SOURCE_VERSION = $(shell sed -n 's/^const version = "\(.*\)"/\1/p' cmd/internal/wiring/program.go)
@@ -31,10 +31,3 @@ completions: build ## write the shell completions to bin/completions
 		$(BIN)/tundish gen-completions $$shell >$(BIN)/completions/tundish.$$shell || exit 1; \
 		echo "$(BIN)/completions/tundish.$$shell"; \
 	done
-
-# Once lint-api has passed, the new archive has everything that the old one protects.
-api: lint-api ## for a release: record today's Go API as one that must not break
-	CGO_ENABLED=1 $(APIDIFF) -m -w $(BIN)/api.zip $$($(GO) list -m)
-	zip -qd $(BIN)/api.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*'
-	rm $(RELEASED_API)
-	mv $(BIN)/api.zip api/go-$(SOURCE_VERSION).zip

@@ -122,7 +122,7 @@ func TestMakeHelpListsEachTargetThatContributingNames(t *testing.T) {
 // needsNoRun lists the targets that check nothing, or only a part of what test-all checks.
 func needsNoRun() []string {
 	return []string{
-		"help", "build", "build-cgo", "build-wasm", "fmt", "docs", "bench", "clean", "man", "completions", "api",
+		"help", "build", "build-cgo", "build-wasm", "fmt", "docs", "bench", "clean", "man", "completions",
 		"quick", "test", "check-systems",
 	}
 }

@@ -36,9 +36,12 @@ func work(ctx context.Context) error { %s }
 // Rules: LIB-2.4, OUT-10.1
 func TestExamplesFinishTheirWorkAfterSIGTERM(t *testing.T) {
 	short.Skip(t)
+	eachEdition(t, testWorkAfterSIGTERM)
+}
 
+func testWorkAfterSIGTERM(t *testing.T, docs edition) {
 	t.Run("the guide's worker", func(t *testing.T) {
-		program := buildGuide(t, `"os"`, `"os"; "os/exec"`, `log.Printf("item %d, attempt`, slowJob+`log.Printf("item %d, attempt`)
+		program := buildGuide(t, docs, `"os"`, `"os"; "os/exec"`, `log.Printf("item %d, attempt`, slowJob+`log.Printf("item %d, attempt`)
 		folder := t.TempDir()
 		box := open(t, filepath.Join(folder, "jobs.db"))
 		must(box.Publish(t.Context(), message("github", `{"action": "opened"}`)))
@@ -48,7 +51,7 @@ func TestExamplesFinishTheirWorkAfterSIGTERM(t *testing.T) {
 	})
 
 	t.Run("the README's worker", func(t *testing.T) {
-		block := regexp.MustCompile("(?s)```go\n(.*?)```").FindSubmatch(must(os.ReadFile("../../../README.md")))[1]
+		block := regexp.MustCompile("(?s)```go\n(.*?)```").FindStringSubmatch(docs.read(t, "README.md"))[1]
 		program := buildExample(t, fmt.Sprintf(readmeProgram, block), "_ context", "ctx context", "_, err := fmt", slowJob+"_, err := fmt")
 		folder := t.TempDir()
 		box := open(t, filepath.Join(folder, "jobs.db"))
@@ -58,7 +61,7 @@ func TestExamplesFinishTheirWorkAfterSIGTERM(t *testing.T) {
 	})
 
 	t.Run("the chat's back end", func(t *testing.T) {
-		source := string(must(os.ReadFile("../../../example_outbox_test.go")))
+		source := docs.read(t, "example_outbox_test.go")
 		program := buildExample(t, source, "tundish_test", "main", "ExampleInbox_Outbox_chat", "main", ":8080", ":0")
 		folder := t.TempDir()
 		prompts := must(open(t, filepath.Join(folder, "jobs.db")).Outbox(outbox.Options{}))

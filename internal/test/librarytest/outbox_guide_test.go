@@ -42,11 +42,13 @@ func main() {
 
 func TestBackendOfTheOutboxExampleAsksBeforeItResends(t *testing.T) {
 	short.Skip(t)
-	block := regexp.MustCompile("(?s)func backend.*").Find(must(os.ReadFile("../../../example_outbox_test.go")))
-	source := filepath.Join(t.TempDir(), "main.go")
-	check(os.WriteFile(source, append([]byte(backendClient), block...), 0o600))
-	out, err := exec.CommandContext(t.Context(), "go", "run", "-buildvcs=false", source).CombinedOutput()
-	if want := "200 []\n200 200 true\n429 409 200 updated\n200 removed\n200 not found\n"; err != nil || string(out) != want {
-		t.Errorf("%v\n%s", err, out)
-	}
+	eachEdition(t, func(t *testing.T, docs edition) {
+		block := regexp.MustCompile("(?s)func backend.*").FindString(docs.read(t, "example_outbox_test.go"))
+		source := filepath.Join(t.TempDir(), "main.go")
+		check(os.WriteFile(source, []byte(backendClient+block), 0o600))
+		out, err := exec.CommandContext(t.Context(), "go", "run", "-buildvcs=false", source).CombinedOutput()
+		if want := "200 []\n200 200 true\n429 409 200 updated\n200 removed\n200 not found\n"; err != nil || string(out) != want {
+			t.Errorf("%v\n%s", err, out)
+		}
+	})
 }

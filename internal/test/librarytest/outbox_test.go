@@ -29,23 +29,25 @@ func openWith(t *testing.T, database, settings string) *tundish.Inbox {
 
 // Rules: LIB-6.1
 func TestOutboxOfTheGuideDeliversItsPrompt(t *testing.T) {
-	program := buildGuide(t, "\ttriage := ", "\treturn prompt(ctx, box)\n\ttriage := ")
-	onBoth(t, func(t *testing.T, database string) {
-		cmd := exec.CommandContext(t.Context(), program, configure(t, "other.db"))
-		cmd.Env = append(os.Environ(), "INBOX="+database)
-		log := bufio.NewScanner(must(cmd.StderrPipe()))
-		check(cmd.Start())
-		for !strings.HasSuffix(log.Text(), "to ses_1: run the tests again") {
-			if !log.Scan() {
-				t.Fatalf("the program ended without sending its prompt: %v", cmd.Wait())
+	eachEdition(t, func(t *testing.T, docs edition) {
+		program := buildGuide(t, docs, "\ttriage := ", "\treturn prompt(ctx, box)\n\ttriage := ")
+		onBoth(t, func(t *testing.T, database string) {
+			cmd := exec.CommandContext(t.Context(), program, configure(t, "other.db"))
+			cmd.Env = append(os.Environ(), "INBOX="+database)
+			log := bufio.NewScanner(must(cmd.StderrPipe()))
+			check(cmd.Start())
+			for !strings.HasSuffix(log.Text(), "to ses_1: run the tests again") {
+				if !log.Scan() {
+					t.Fatalf("the program ended without sending its prompt: %v", cmd.Wait())
+				}
 			}
-		}
-		check(cmd.Process.Signal(syscall.SIGTERM))
-		equal(t, "its exit", cmd.Wait(), nil)
-		_, err := must(open(t, database).Outbox(outbox.Options{})).Accept(t.Context(), "web", "ses_1", "", "chat-17", "again", nil)
-		if !strings.Contains(err.Error(), "delivered") {
-			t.Errorf("the same id again: %v", err)
-		}
+			check(cmd.Process.Signal(syscall.SIGTERM))
+			equal(t, "its exit", cmd.Wait(), nil)
+			_, err := must(open(t, database).Outbox(outbox.Options{})).Accept(t.Context(), "web", "ses_1", "", "chat-17", "again", nil)
+			if !strings.Contains(err.Error(), "delivered") {
+				t.Errorf("the same id again: %v", err)
+			}
+		})
 	})
 }
 
