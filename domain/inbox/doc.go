@@ -27,7 +27,8 @@
 //
 // # What you can skip
 //
-// The other names exist for tundish's own programs. They stay compatible, but a service has no use for them:
+// The other names exist for tundish's own programs. A release may change those that no example shows, and a
+// service has no use for them:
 //
 //   - For mail between agents: Message, Mailbox, ConversationKey, Question and Ring.
 //   - For sessions and their wake-ups: SessionName, FolderStems, Reservation, Route and NextWake.

@@ -4,7 +4,7 @@
 //   - [Store], [Tx] and [Schedule] are what our stores and their transactions offer to app/internal/txn.
 //   - [Outbox] is what they offer to package app/outbox.
 //   - [Inbox] is what package app offers to our other packages.
-//   - context.go has the values that travel in a context, past a signature that is frozen.
+//   - context.go has the values that travel in a context, past a documented signature.
 //
 // An exported type provides a port by embedding an [Offer], which adds nothing to its API.
 package private

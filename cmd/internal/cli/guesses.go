@@ -11,7 +11,7 @@ import (
 )
 
 // meaning has the words that people know from other tools, and what to do here instead (SURE-4). They are
-// not aliases, so none of them is frozen. cobra's SuggestFor could name only a command, without its flags.
+// not aliases, so no script can rely on one. cobra's SuggestFor could name only a command, without its flags.
 type meaning struct{ words, advice string }
 
 func adviceFor(word string, meanings []meaning) string {
