@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 const (
@@ -35,7 +36,7 @@ const (
 type Config struct {
 	// Database is the path of the database, or the address of a server. Empty means the default. A
 	// relative path in the file has been joined with the file's folder, so it is relative only if
-	// the file's own path is.
+	// the file's own path is. It may contain "..", which only package syspath applies correctly.
 	Database string
 	// Password is the password of the server's address. It has been removed from Database.
 	Password string
@@ -175,7 +176,8 @@ func resolvePath(text, file string, home func() (string, error)) (string, error)
 	case filepath.IsAbs(text):
 		return text, nil
 	}
-	return filepath.Join(filepath.Dir(file), text), nil
+	folder, _ := filepath.Split(file)
+	return syspath.Join(folder, text), nil
 }
 
 // Unexpanded returns an error for a path with a part that only a shell would expand, such as $HOME

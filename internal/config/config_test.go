@@ -212,7 +212,7 @@ func TestDatabasePathIsResolvedFromHomeOrTheFile(t *testing.T) {
 	}{
 		{"/srv/t.db", "/etc/c.yml", "/srv/t.db", 0},
 		{"t.db", "/etc/tundish/c.yml", "/etc/tundish/t.db", 0},
-		{"../t.db", "/etc/tundish/c.yml", "/etc/t.db", 0},
+		{"../t.db", "/etc/tundish/c.yml", "/etc/tundish/../t.db", 0},
 		{"t.db", "c.yml", "t.db", 0},
 		{"~/mail/t.db", "/etc/c.yml", "/home/ann/mail/t.db", 1},
 		{"~t.db", "/etc/c.yml", "/etc/~t.db", 0},

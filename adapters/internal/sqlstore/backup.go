@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -20,7 +21,7 @@ import (
 // renames that when it is complete and synced. If the process is killed, the next maintenance
 // command deletes the temporary file.
 func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.Backup, error) {
-	target, err := filepath.Abs(path)
+	target, err := syspath.Abs(path)
 	if err != nil {
 		return storage.Backup{}, fileError("write", path, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
 // timeGranularity is how long after a write another may leave a file's time unchanged.
@@ -35,16 +36,13 @@ type File struct {
 
 // ReadFile reads the tasks of a file. With bySections, those are its headings.
 func ReadFile(name string, bySections bool) (*File, error) {
-	path, err := filepath.Abs(name)
+	path, err := syspath.Abs(name)
 	if err != nil {
 		return nil, err
 	}
 	f := &File{name: name, path: path, bySections: bySections}
 	if isStream := name == "-" || path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/"); isStream {
 		return nil, f.newNotRegularError()
-	}
-	if !filepath.IsAbs(name) { // Abs would apply ".." to a link in the shell's name of this folder
-		path = filepath.Join(currentFolder(), name)
 	}
 	f.path = git.Resolve(path)
 	_, err = f.reread()
