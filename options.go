@@ -26,6 +26,10 @@ type Options struct {
 	// NoConfig makes Open read no configuration file, so that the user's limits and routes do not
 	// apply. It needs Database, and excludes Config.
 	NoConfig bool
+	// ContainerOnly allows changes to a file in a folder that Docker Desktop or virtiofs shares with
+	// the host. Set it only if the host never opens the database. The configuration's container_only
+	// does the same.
+	ContainerOnly bool
 
 	// AppDB is your application's own SQLite database, with any driver. Set it to use
 	// [Inbox.PublishSQLTx] in its transactions. Open creates the tables tundish_relay and

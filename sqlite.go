@@ -15,5 +15,5 @@ const linksSQLite = true //nolint:unused // postgres_off.go uses it
 
 // openFile opens an SQLite store.
 func (o opener) openFile(ctx context.Context, path string, settings config.Config, expressions ports.Expressions) (storage.Store, error) {
-	return sqlite.Open(ctx, path, sqlite.Options{Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: o.warn})
+	return sqlite.Open(ctx, path, sqlite.Options{Expressions: expressions, ContainerOnly: o.ContainerOnly || settings.ContainerOnly, Warn: o.warn})
 }

@@ -42,7 +42,7 @@ type Config struct {
 	Password string
 	// ContainerOnly is the user's promise that the database is opened only from inside a container,
 	// and never from the machine that runs the container. It allows changes to a database in a
-	// folder that Docker Desktop shares with that machine (STO-5).
+	// folder that Docker Desktop or virtiofs shares with that machine (STO-5).
 	ContainerOnly bool
 	// NoLastWords says that last_words is false, so what an agent last said is neither kept nor shown (SEE-6).
 	NoLastWords bool

@@ -32,8 +32,7 @@ type Store struct {
 	// calls building before each index, which may take long.
 	Prepare func(ctx context.Context, building func(index string)) (Preparation, error)
 	// WarnOfSetup calls warn with what the operator of a long-running process must know: that its role lacks
-	// something that only Prepare can give it (PG-16.4), or that its file is a mount point (STO-5.21). Further
-	// calls repeat no warning.
+	// something that only Prepare can give it (PG-16.4). Further calls repeat no warning.
 	WarnOfSetup func(ctx context.Context, warn func(line string))
 
 	// Outbox is the zero value in the store in memory.

@@ -60,19 +60,17 @@ def test_idle_worker_notices_a_new_file(path: pathlib.Path, command: Command, ha
 
 
 SERVICE = """
-import logging, sys, tundish
-from concurrent.futures import ThreadPoolExecutor
-logging.basicConfig(format="%(name)s %(levelname)s %(message)s")
+import sys, tundish
 db, config = sys.argv[1:]
-with ThreadPoolExecutor(4) as pool:
-    list(pool.map(lambda n: tundish.publish("q", n, db=db, config=config), range(4)))
-with tundish.open(db, config=config) as box:
-    box.consume("jobs", lambda job: box.close(), queue="q")
+try:
+    tundish.publish("q", 1, db=db, config=config)
+except tundish.Error as error:
+    print(error)
 """
 
 
 # Rules: STO-5.21
-def test_mounted_file_is_logged_once_for_all_boxes(path: pathlib.Path, command: Command) -> None:
+def test_publish_to_a_mounted_file_raises(path: pathlib.Path, command: Command) -> None:
     if subprocess.run(["sh", "-c", "unshare -rm true"], capture_output=True).returncode != 0:
         pytest.skip("this user cannot mount files in a namespace")
     mounted = path.with_name("jobs.db")
@@ -83,7 +81,6 @@ def test_mounted_file_is_logged_once_for_all_boxes(path: pathlib.Path, command: 
     mount_and_run = 'mount --bind "$1" "$2" && exec "$3" -c "$4" "$2" "$5"'
     arguments = [str(path), str(mounted), sys.executable, SERVICE, str(config)]
     service = ["unshare", "-rm", "sh", "-c", mount_and_run, "sh", *arguments]
-    log = subprocess.run(service, capture_output=True, text=True, timeout=60, check=True).stderr
+    printed = subprocess.run(service, capture_output=True, text=True, timeout=60, check=True).stdout
 
-    (warning,) = log.splitlines()
-    assert warning.startswith("tundish WARNING ") and 'jobs.db" is mounted on its own' in warning
+    assert 'jobs.db" is mounted without its folder' in printed

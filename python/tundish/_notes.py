@@ -11,7 +11,7 @@ log = logging.getLogger("tundish")
 LEVELS = {"INFO": logging.INFO, "WARN": logging.WARNING, "ERROR": logging.ERROR}  # by their names in Go
 
 # Words of the notes that each child would repeat. tundish.publish starts a child for each call.
-REPEATED = (" is JSON text, ", " does not choose the inbox", " is mounted on its own", " is on a shared file system")
+REPEATED = (" is JSON text, ", " does not choose the inbox", " is on a shared file system")
 MAX_REMEMBERED = 1000  # of those notes
 
 _warned: dict[str, object] = {}

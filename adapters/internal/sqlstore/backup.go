@@ -18,7 +18,7 @@ import (
 )
 
 // Backup implements [storage.Maintenance]. It writes the copy to a temporary file next to path, and
-// renames that when it is complete and synced. If the process is killed, the next maintenance
+// renames that when it is complete, synced and checked. If the process is killed, the next maintenance
 // command deletes the temporary file.
 func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.Backup, error) {
 	target, err := syspath.Abs(path)
@@ -44,7 +44,11 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	}
 
 	result := storage.Backup{}
-	if result.Items, err = s.countItems(ctx, temp.Name()); err != nil {
+	result.Items, err = s.checkCopy(ctx, temp.Name())
+	if domain.CodeOf(err) == domain.Corrupt {
+		return storage.Backup{}, s.keepDamagedCopy(temp, target, err)
+	}
+	if err != nil {
 		return storage.Backup{}, err
 	}
 	if info, err := temp.Stat(); err == nil {
@@ -143,7 +147,7 @@ func (s *Store) createTempCopy() (*atomicfile.File, error) {
 // removeAbandoned deletes the temporary copies that killed processes have left behind.
 func (s *Store) removeAbandoned() {
 	// Without shared locks, a copy that is in use outside this container would look abandoned.
-	if s.locklessFS.Load() != nil {
+	if s.readOnly.Load() != nil {
 		return
 	}
 	for _, path := range atomicfile.Abandoned(s.path) {
@@ -183,7 +187,7 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 // itself, and is returned unchanged.
 func (s *Store) copyError(target string, err error) error {
 	code := s.classify(err)
-	if code == domain.IO && platform.DiskFull(filepath.Dir(target)) {
+	if code == domain.IO && platform.LacksRoom(filepath.Dir(target), lowSpaceBytes) {
 		code = domain.Full // some drivers report a general I/O error
 	}
 	switch code {
@@ -200,19 +204,49 @@ func unwrittenCopy(target string, code domain.Code, cause error) error {
 	}
 }
 
-// countItems returns the number of items in the database at path.
-func (s *Store) countItems(ctx context.Context, path string) (items int64, err error) {
-	copied := newStore(s.driver, s.opts, path)
+// backupAt returns a store that reads the backup at path. No other program writes to a backup, so it may be on a
+// network share. The store gives no warnings, because they would be advice for a database in use.
+func (s *Store) backupAt(path string) *Store {
+	backup := newStore(s.driver, Options{ContainerOnly: s.opts.ContainerOnly}, path)
+	backup.isBackup = true
+	return backup
+}
+
+// checkCopy checks the new copy at path as a restore would, and returns the number of its items. If a restore would
+// refuse it, the error has code Corrupt (CARE-2.5).
+func (s *Store) checkCopy(ctx context.Context, path string) (items int64, err error) {
+	copied := s.backupAt(path)
 	defer func() { err = errors.Join(err, copied.Close()) }()
-	conn, err := copied.connect(ctx)
+	if err := copied.checkRestorable(ctx); err != nil {
+		return 0, err
+	}
+	err = copied.view(ctx, inboxSchema, func(t *tx) error {
+		_, err := t.Get(&items, "SELECT COALESCE(SUM(kept), 0) FROM queue")
+		return err
+	})
+	return items, err
+}
+
+// keepDamagedCopy gives a copy that has failed its check a free name beside target, because it may hold the only
+// copy of the latest items. It returns the error of the backup.
+func (s *Store) keepDamagedCopy(temp *atomicfile.File, target string, damage error) error {
+	failure := &domain.Error{
+		Code:   domain.Corrupt,
+		Text:   cannot("back up", s.path) + ", because it is damaged, and restore would refuse the copy",
+		Remedy: fmt.Sprintf("to save the items, run tundish --db %s export FILE, and import that file into a new database", win.Quote(s.path)),
+	}
+	if found, ok := errors.AsType[*domain.Error](damage); ok && found.Err == nil { // other errors name the temporary file
+		failure.Text += " (" + found.Text + ")"
+	}
+
+	besideTemp := filepath.Join(filepath.Dir(temp.Name()), filepath.Base(target)) // target may be a link to another disk
+	kept, err := nameCopy(temp, besideTemp, ".damaged")
 	if err != nil {
-		return 0, copied.describeError(ctx, "read", err)
+		failure.Remedy = fmt.Sprintf("nothing was written to %s, and the copy could not be kept (%v); %s", win.Quote(target), errors.Unwrap(err), failure.Remedy)
+		return failure
 	}
-	defer conn.close()
-	if err := conn.raw.GetContext(ctx, &items, "SELECT COALESCE(SUM(kept), 0) FROM queue"); err != nil {
-		return 0, copied.describeError(ctx, "read", err)
-	}
-	return items, nil
+	failure.Remedy = fmt.Sprintf("nothing was written to %s, and the copy is kept in %s; %s", win.Quote(target), win.Quote(kept), failure.Remedy)
+	return failure
 }
 
 // fileError wraps an operating system error about a file other than the database.

@@ -76,23 +76,20 @@ func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error))
 	return found, nil
 }
 
-// warnOfEnvironment warns of unsafe permissions, a full disk, a FUSE file system, a folder that Docker
-// Desktop shares with its host, and a file that is mounted on its own.
+// warnOfEnvironment warns of unsafe permissions, a disk that is nearly full, a FUSE file system, and a folder
+// that a container shares with its host.
 func (s *Store) warnOfEnvironment() {
 	folder := filepath.Dir(s.path)
 	s.warnOfFolderMode(folder)
-	switch kind := platform.FileSystem(folder); {
-	case classifyFS(kind) == fsUnknown:
+	switch kind, suits := fileSystemOf(folder); {
+	case suits == fsUnknown:
 		text := fmt.Sprintf("%s is on a FUSE file system (%s), where SQLite's locks may not work", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "move it to a local disk, or let all programs reach it through this one mount"})
-	case s.opts.ContainerOnly && classifyFS(kind) == fsLockless:
-		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
+	case suits == fsLockless && s.opts.ContainerOnly:
+		text := fmt.Sprintf("%s is on a file system that shares no locks with the host (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}
-	if s.isMountedAlone() {
-		s.opts.warn(s.mountWarning())
-	}
-	if platform.DiskFull(folder) {
+	if platform.LacksRoom(folder, lowSpaceBytes) {
 		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %s is full", win.Quote(s.path)), Remedy: "free some space"})
 	}
 

@@ -34,6 +34,7 @@ type connection struct {
 	parsedRules    map[string]rulesResult // by the stored text of the rules
 	commits        int64                  // commits on this connection, which data_version does not count
 	ownersRepaired bool                   // repairOwners has run since the connection was opened
+	holdsLog       bool                   // it is in WAL mode, and file.log counts it
 	broken         bool                   // it may still be in a transaction, and must not be reused
 }
 
@@ -131,6 +132,15 @@ func (c *connection) rollback(ctx context.Context) error {
 // close closes the statements and then the connection. SQLite does not close a connection that has
 // statements, and database/sql does not track these.
 func (c *connection) close() {
+	done, err := c.prepareToClose()
+	if err != nil {
+		return // closing could destroy the commits of others
+	}
+	defer done()
+
+	if c.holdsLog {
+		c.file.log.release()
+	}
 	for _, stmt := range c.stmts {
 		_ = stmt.Close()
 	}

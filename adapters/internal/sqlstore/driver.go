@@ -43,10 +43,11 @@ type Options struct {
 	// matching items are recorded as shown (STO-6). If it is nil, all items match.
 	Expressions ports.Expressions
 	// KeepLog leaves checkpoints of the write-ahead log to other processes. Set it in a process
-	// that may be killed at a deadline, such as a hook. See [Store.Leave].
+	// that may be killed at a deadline, such as a hook. See [Store.Leave]. Such a process
+	// also begins no change on a full disk.
 	KeepLog bool
-	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host. Set it
-	// only if the host never opens the database (STO-5).
+	// ContainerOnly allows changes in a folder that Docker Desktop or virtiofs
+	// shares with the host. Set it only if the host never opens the database (STO-5).
 	ContainerOnly bool
 	handler       func(warning) // takes precedence over Warn; Open takes it from the context
 }

@@ -43,7 +43,7 @@ func (s *Store) describeError(ctx context.Context, op string, err error) error {
 	}
 
 	code := s.classify(err)
-	if s.locklessFS.Load() != nil && (code == domain.Corrupt || code == domain.IO) {
+	if s.readOnly.Load() != nil && !s.isBackup && (code == domain.Corrupt || code == domain.IO) {
 		return &domain.Error{Code: code, Text: cannot(op, s.path), Err: err, Remedy: "the host may be writing to it: try again, or run this on the host"}
 	}
 	switch code {
@@ -107,7 +107,7 @@ func (s *Store) diagnose(code domain.Code) domain.Code {
 			return code
 		}
 	}
-	if code == domain.IO && platform.DiskFull(folder) {
+	if code == domain.IO && platform.LacksRoom(folder, lowSpaceBytes) {
 		return domain.Full
 	}
 	return domain.Internal

@@ -39,6 +39,7 @@ type lockWaiter struct {
 	store      *Store
 	begun      time.Time
 	joinsQueue bool // wait in the lock queue after the first failure
+	hasWaited  bool // an attempt has found the lock taken
 	reported   bool // the user has been told about the wait for a vacuum or the like
 }
 
@@ -58,6 +59,7 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 			return w.store.describeError(ctx, op, err)
 		}
 
+		w.hasWaited = true
 		waited := time.Since(w.begun)
 		behindLongWork := waited > longWorkCheckDelay && w.blockedByLongWork(ctx)
 		if behindLongWork { // this time does not count toward maxWait

@@ -44,31 +44,34 @@ func (s *Store) exists() (bool, error) {
 			return false, s.foreignError("has become a link to an empty file")
 		}
 	}
-	return info.Size() > 0, s.checkFileSystem()
+	return info.Size() > 0, s.checkPlace()
 }
 
-// checkFileSystem rejects network file systems, where locks and shared memory do not work. It warns
-// about file systems where they may not work, and sets locklessFS for those where only reading is
+// checkPlace rejects network file systems, where locks and shared memory do not work. It warns
+// about file systems where they may not work, and makes the store read-only where only reading is
 // safe (STO-5).
-func (s *Store) checkFileSystem() error {
-	kind := platform.FileSystem(nearestExisting(filepath.Dir(s.path)))
-	switch classifyFS(kind) {
-	case fsUnsuitable:
-		return &domain.Error{
-			Code: domain.Unsupported, Remedy: remedyFor(domain.Unsupported, s.path),
-			Text: fmt.Sprintf("%s is on a network file system (%s), which cannot hold the database", win.Quote(s.path), kind),
-		}
-	case fsDoubtful:
-		if !s.warnedOfFileSystem.Swap(true) {
-			text := fmt.Sprintf("%s is on a shared file system (%s)", win.Quote(s.path), kind)
-			s.opts.warn(warning{Shared: true, Text: text, Remedy: "use the database from one machine only, and count a container and its host as two"})
-		}
-	case fsLockless:
-		if !s.opts.ContainerOnly {
-			s.locklessFS.Store(&kind)
-		}
+func (s *Store) checkPlace() error {
+	switch kind, suits := fileSystemOf(nearestExisting(filepath.Dir(s.path))); {
+	case suits == fsUnsuitable && s.isBackup:
+		s.readOnly.Store(s.newNetworkError(kind))
+	case suits == fsUnsuitable:
+		return s.newNetworkError(kind)
+	case atomicfile.Mounted(s.path):
+		s.readOnly.Store(s.newMountedError())
+	case suits == fsLockless && !s.opts.ContainerOnly:
+		s.readOnly.Store(s.newLocklessError(kind))
+	case suits == fsDoubtful && !s.warnedOfFileSystem.Swap(true):
+		text := fmt.Sprintf("%s is on a shared file system (%s)", win.Quote(s.path), kind)
+		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use the database from one machine only, and count a container and its host as two"})
 	}
 	return nil
+}
+
+func (s *Store) newNetworkError(kind string) *domain.Error {
+	return &domain.Error{
+		Code: domain.Unsupported, Remedy: remedyFor(domain.Unsupported, s.path),
+		Text: fmt.Sprintf("%s is on a network file system (%s), which cannot hold the database", win.Quote(s.path), kind),
+	}
 }
 
 // nearestExisting returns path, or the nearest folder above it that exists.
@@ -84,7 +87,7 @@ func nearestExisting(path string) string {
 
 // createFile creates the folder and an empty database file, if they are missing.
 func (s *Store) createFile() error {
-	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
+	if err := cmp.Or(s.checkPlace(), s.checkWritable()); err != nil {
 		return err
 	}
 	folder := filepath.Dir(s.path)
@@ -155,17 +158,29 @@ const (
 	fsSuitable   suitability = iota
 	fsUnknown                // a program provides it through FUSE, and may or may not pass locks on
 	fsDoubtful               // locks may not work between the machines that share it
-	fsLockless               // a container shares it with its host, but locks are not shared
+	fsLockless               // a container or virtual machine shares it with its host, but locks are not shared
 	fsUnsuitable             // a network file system
 )
 
-// classifyFS returns the suitability of a file system, by the name from [platform.FileSystem].
-func classifyFS(kind string) suitability {
+// fileSystemOf returns the name and the suitability of a folder's file system.
+func fileSystemOf(folder string) (kind string, suits suitability) {
+	kind = platform.FileSystem(folder)
+	return kind, classifyFS(kind, func() bool { return platform.IsOnRootMount(folder) })
+}
+
+// classifyFS returns the suitability of a file system, by the name from [platform.FileSystem]. It calls
+// isRootMount only for virtiofs, which is also the private disk of some sandboxes.
+func classifyFS(kind string, isRootMount func() bool) suitability {
 	switch kind {
 	case "nfs", "nfs4", "smb", "smb2", "smbfs", "cifs", "afs", "afpfs", "webdav", "sshfs", "fuse.sshfs":
 		return fsUnsuitable
-	case "9p", "virtiofs":
+	case "9p": // gVisor's volumes are safe, and look like the folders that a virtual machine shares
 		return fsDoubtful
+	case "virtiofs", "fuse.virtiofs":
+		if isRootMount() {
+			return fsSuitable
+		}
+		return fsLockless
 	case "fakeowner", "fuse.grpcfuse", "fuse.osxfs":
 		return fsLockless
 	}

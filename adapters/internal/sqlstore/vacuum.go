@@ -82,6 +82,9 @@ func (s *Store) dedicatedConnection(ctx context.Context, op string) (conn *conne
 func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 	const op = "empty the log of"
 	err := s.newLockWaiter().retry(ctx, op, func() error {
+		if err := s.checkLog(conn.file); err != nil {
+			return err
+		}
 		if _, err := conn.checkpoint(ctx, "PASSIVE"); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package librarytest
 
 import (
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,6 +35,10 @@ func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 	check(os.WriteFile(config, []byte("format: 1\ndatabase: t.db\ncontainer_only: true\n"), 0o600))
 	writer := must(tundish.Open(t.Context(), tundish.Options{Config: config}))
 	defer writer.Close()
+	service := must(tundish.Open(t.Context(), tundish.Options{Database: filepath.Join(folder, "s.db"), NoConfig: true, ContainerOnly: true}))
+	defer service.Close()
+	equal(t, "id with the option", must(service.Publish(t.Context(), message("q", "1"))).ID, 1)
+
 	for want := range int64(3) {
 		_, err := reader.Publish(t.Context(), message("q", "0"))
 		equal(t, "code without the setting", domain.CodeOf(err), domain.Unsupported)
@@ -46,7 +49,7 @@ func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 
 // The test runs itself in a mount namespace.
 // Rules: STO-5.21
-func TestServiceWarnsOnceOfEachMountedFile(t *testing.T) {
+func TestServiceCannotChangeAMountedFile(t *testing.T) {
 	const inside = "TUNDISH_TEST_IN_CONTAINER"
 	if os.Getenv(inside) == "" {
 		if exec.Command("unshare", "-rm", "mount", "--bind", os.DevNull, os.DevNull).Run() != nil {
@@ -61,25 +64,20 @@ func TestServiceWarnsOnceOfEachMountedFile(t *testing.T) {
 	}
 
 	folder := t.TempDir()
-	for _, name := range []string{"jobs.db", "mail.db"} {
-		outside, path := filepath.Join(t.TempDir(), name), filepath.Join(folder, name)
-		check(os.WriteFile(outside, nil, 0o600))
-		check(os.WriteFile(path, nil, 0o600))
-		check(syscall.Mount(outside, path, "", syscall.MS_BIND, ""))
-		t.Cleanup(func() { check(syscall.Unmount(path, syscall.MNT_DETACH)) })
-	}
+	outside, path := filepath.Join(t.TempDir(), "jobs.db"), filepath.Join(folder, "jobs.db")
+	check(os.WriteFile(outside, nil, 0o600))
+	check(os.WriteFile(path, nil, 0o600))
+	check(syscall.Mount(outside, path, "", syscall.MS_BIND, ""))
+	t.Cleanup(func() { check(syscall.Unmount(path, syscall.MNT_DETACH)) })
 	check(os.Symlink("jobs.db", filepath.Join(folder, "link.db")))
 
-	var log strings.Builder
-	for _, name := range []string{"link.db", "plain.db", "mail.db", "jobs.db", "mail.db"} {
-		options := tundish.Options{Database: filepath.Join(folder, name), NoConfig: true, Log: slog.New(slog.NewTextHandler(&log, nil))}
-		box := must(tundish.Open(t.Context(), options))
-		must(box.Publish(t.Context(), message("q", "1")))
+	for _, name := range []string{"jobs.db", "link.db"} {
+		box := must(tundish.Open(t.Context(), tundish.Options{Database: filepath.Join(folder, name), NoConfig: true, ContainerOnly: true}))
+		_, err := box.Publish(t.Context(), message("q", "1"))
+		if domain.CodeOf(err) != domain.Unsupported || !strings.Contains(err.Error(), `jobs.db" is mounted without its folder`) {
+			t.Errorf("%s: want a refusal that names the mount, got %v", name, err)
+		}
 		check(box.Close())
 	}
-
-	lines := strings.Split(strings.TrimSpace(log.String()), "\n")
-	if len(lines) != 2 || !strings.Contains(lines[0], `jobs.db\" is mounted on its own`) || !strings.Contains(lines[1], `mail.db\" is mounted on its own`) {
-		t.Errorf("want one warning for jobs.db and one for mail.db, got:\n%s", &log)
-	}
+	equal(t, "bytes in the mounted file", must(os.Stat(outside)).Size(), 0)
 }

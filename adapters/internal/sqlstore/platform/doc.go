@@ -3,6 +3,3 @@
 // function does nothing or reports that the result is unknown. Start reading at work.go and
 // files_linux.go.
 package platform
-
-// minFreeSpace is the free space, in bytes, below which a disk counts as full.
-const minFreeSpace = 1 << 20

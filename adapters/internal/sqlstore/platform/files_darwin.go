@@ -24,6 +24,9 @@ func FileSystem(folder string) string {
 	return macFSName(cString(stat.Fstypename[:]), cString(stat.Mntfromname[:]))
 }
 
+// blockBytes returns the unit of the numbers of blocks in stat.
+func blockBytes(stat *syscall.Statfs_t) uint64 { return uint64(stat.Bsize) }
+
 func cString(chars []int8) string {
 	var text []byte
 	for _, c := range chars {

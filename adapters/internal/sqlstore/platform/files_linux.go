@@ -34,6 +34,9 @@ func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	return time.Unix(stat.Ctim.Unix()), true
 }
 
+// blockBytes returns the unit of the numbers of blocks in stat.
+func blockBytes(stat *syscall.Statfs_t) uint64 { return uint64(stat.Frsize) }
+
 // fuseMagic is the statfs type of all FUSE file systems. To tell them apart, it is necessary to
 // read /proc/self/mountinfo.
 const fuseMagic = 0x65735546

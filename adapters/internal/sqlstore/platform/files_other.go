@@ -10,8 +10,8 @@ import (
 // FileSystem returns "", because this system is not supported.
 func FileSystem(string) string { return "" }
 
-// DiskFull returns false, because this system is not supported.
-func DiskFull(string) bool { return false }
+// LacksRoom returns false, because this system is not supported.
+func LacksRoom(string, uint64) bool { return false }
 
 // ChangedAt returns false, because this system is not supported.
 func ChangedAt(fs.FileInfo) (at time.Time, ok bool) { return at, false }

@@ -15,10 +15,10 @@ func FileSystem(folder string) string {
 	return ""
 }
 
-// DiskFull reports whether the disk of a folder is nearly full.
-func DiskFull(folder string) bool {
+// LacksRoom reports whether this user cannot write so many bytes in a folder.
+func LacksRoom(folder string, bytes uint64) bool {
 	free, err := win.FreeBytes(folder)
-	return err == nil && free < minFreeSpace
+	return err == nil && free < bytes
 }
 
 // ChangedAt always returns false. It is not needed on Windows, where an open database cannot be

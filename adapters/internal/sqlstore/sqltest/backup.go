@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -74,6 +75,33 @@ func testBackup(t *testing.T, opener Opener) {
 	must(t, writer.Close())
 	must(t, store.Close())
 	p.onlyFiles(t, "b.db", "state")
+}
+
+// testBackupOfDamage deletes an item behind the store's back, so that its queue's count is wrong.
+// Rules: CARE-2.5
+func testBackupOfDamage(t *testing.T, opener Opener) {
+	p := NewPlace(t, opener)
+	store := p.store(t, sqlstore.Options{})
+	publishN(t, store, 3)
+	_, err := store.Backup(t.Context(), p.beside("b.db"), false)
+	must(t, errors.Join(err, store.Close()))
+	p.raw(t, "DELETE FROM item WHERE id = 2")
+
+	store = p.store(t, sqlstore.Options{})
+	for _, kept := range []string{"b.damaged.db", "b.damaged-2.db"} {
+		_, err = store.Backup(t.Context(), p.beside("b.db"), true)
+		refuse(t, "a backup of the damage", err, domain.Corrupt, kept)
+		if items := p.another(kept).ask(t, "SELECT COUNT(*) FROM item"); items != "2" {
+			t.Errorf("%s has %s items, want 2", kept, items)
+		}
+	}
+	p.onlyFiles(t, "b.damaged-2.db", "b.damaged.db", "b.db", "state")
+
+	done, err := store.Restore(t.Context(), p.beside("b.db"), outbox.Hold{})
+	if done.Items != 3 || err != nil {
+		t.Errorf("the earlier backup restores %+v, %v", done, err)
+	}
+	must(t, store.Close())
 }
 
 // onlyFiles wants these names, and no others, in the folder above the database's.

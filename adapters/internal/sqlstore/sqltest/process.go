@@ -83,6 +83,9 @@ func play(opener Opener, role, path string) error {
 			return nil
 		}
 		return errors.Join(maintainLargeDatabase(ctx, store), store.Close())
+	case "vacuum":
+		_, err := store.Vacuum(ctx)
+		return errors.Join(err, store.Leave())
 	case "accept":
 		if err := enter(ctx, store); err != nil {
 			return err

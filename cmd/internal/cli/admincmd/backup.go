@@ -22,7 +22,10 @@ database can stay in use. The copy is itself a database, readable only by its
 owner.
 
 FILE appears only once the copy is complete and on disk, so an interrupted
-backup leaves nothing behind. Replacing an existing file requires --force.`,
+backup leaves nothing behind. Replacing an existing file requires --force.
+
+The copy is checked as "tundish restore" would check it. If it fails, FILE stays
+as it was, the copy is kept under another name, and the exit code is 1.`,
 		Example: "  tundish backup tundish-backup.db\n  tundish backup tundish-backup.db --force --json",
 		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -1,0 +1,196 @@
+package sqlstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// People delete the -wal and -shm files as if they were stale locks. Open connections then keep the deleted log,
+// while new processes start another, and the commits of one side are lost. So each transaction checks that both
+// files are still at their paths, before it begins and after its commit (STO-10.6).
+//
+// SQLite itself deletes them only when the last connection of all processes closes. While one of the store's
+// connections holds the log, any change of these files is therefore somebody else's doing.
+
+// heldLog identifies the write-ahead log and its index, which the store's connections to one file share.
+type heldLog struct {
+	wasDeleted   atomic.Bool // see isLogDeleted; never reset
+	wasAbandoned atomic.Bool // a connection was closed without a checkpoint of the deleted log
+
+	mu      sync.Mutex // guards the fields below
+	holders int        // the connections that have the log open
+	files   []sideFile // the log and its index; nil without holders, or if the system does not identify files
+	file    *os.File   // the log itself, or nil; its change time says when it was deleted
+}
+
+// sideFile is a file beside the database. Its inode number is not reused while a connection has it open.
+type sideFile struct {
+	path  string
+	inode uint64 // 0 if the file was gone at the first look
+}
+
+// hold counts a connection that has the log of the database open. The first one identifies the log.
+func (l *heldLog) hold(database string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.holders++; l.holders > 1 {
+		return
+	}
+
+	for _, path := range []string{database + "-wal", database + "-shm"} {
+		inode, err := platform.Inode(path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return
+		}
+		l.files = append(l.files, sideFile{path, inode})
+	}
+	l.file, _ = os.Open(database + "-wal") // SQLite holds no lock on a log, so closing this drops none
+}
+
+// release ends a hold. It must come before the connection closes, which may delete the log.
+func (l *heldLog) release() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.holders--; l.holders > 0 {
+		return
+	}
+
+	if l.file != nil {
+		_ = l.file.Close()
+	}
+	l.files, l.file = nil, nil
+}
+
+// hasLeftItsPath reports whether the log or its index is no longer at its path.
+func (l *heldLog) hasLeftItsPath() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.files, func(side sideFile) bool {
+		inode, err := platform.Inode(side.path)
+		return errors.Is(err, fs.ErrNotExist) || err == nil && inode != side.inode
+	})
+}
+
+// removalTime is how long it may take to remove or move all files of a database, in any order.
+const removalTime = 20 * time.Millisecond
+
+// isLogDeleted reports whether the log or its index has left its path while a connection held it, and the database
+// has stayed. If the database has gone too, the store waits for it or follows its replacement (STO-10.1).
+func (f *dbFile) isLogDeleted() bool {
+	if !f.log.wasDeleted.Load() && f.log.hasLeftItsPath() && f.statIfPresent() != nil {
+		time.Sleep(removalTime) // nothing says whether the database is next
+		if f.statIfPresent() != nil && f.log.hasLeftItsPath() {
+			f.log.wasDeleted.Store(true)
+		}
+	}
+	return f.log.wasDeleted.Load()
+}
+
+// statIfPresent describes the file as it is now, or returns nil if it is no longer at its path.
+func (f *dbFile) statIfPresent() fs.FileInfo {
+	info, err := os.Stat(f.path)
+	if err != nil || !os.SameFile(info, f.info) {
+		return nil
+	}
+	return info
+}
+
+// wasDeletedAfter reports whether the log is known to have been deleted after the last write to the database.
+func (l *heldLog) wasDeletedAfter(database fs.FileInfo) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.file == nil {
+		return false
+	}
+	log, err := l.file.Stat()
+	if err != nil {
+		return false
+	}
+	deletedAt, isKnown := platform.ChangedAt(log)
+	return isKnown && !database.ModTime().After(deletedAt)
+}
+
+// checkLog returns an error if the log of file was deleted. It then closes the idle connections, which saves what
+// is in that log if it can.
+func (s *Store) checkLog(file *dbFile) error {
+	if file == nil || !file.isLogDeleted() {
+		return nil
+	}
+	s.closeIdle()
+	return s.newDeletedLogError(file)
+}
+
+// checkLogAfterCommit returns an error if conn has committed to a log that was deleted. A checkpoint may still save
+// that commit, so the error wraps [storage.ErrUnknown], and its remedy ends with ifUnknown. conn is not reused.
+func (s *Store) checkLogAfterCommit(conn *connection, ifUnknown string) error {
+	if s.checkLog(conn.file) == nil {
+		return nil
+	}
+	conn.broken = true
+	failure := s.newDeletedLogError(conn.file)
+	failure.Code, failure.Err = domain.IO, storage.ErrUnknown
+	failure.Remedy += "; " + ifUnknown
+	return failure
+}
+
+func (s *Store) newDeletedLogError(file *dbFile) *domain.Error {
+	text := fmt.Sprintf("the -wal or -shm file of the database %s was deleted while this program used it", win.Quote(s.path))
+	if file.log.wasAbandoned.Load() {
+		text += ", so the changes shortly before that may be lost"
+	}
+	return &domain.Error{
+		Code: domain.Unsupported, Text: text,
+		Remedy: "start this program again, and leave those files alone, because they are part of the database",
+	}
+}
+
+// prepareToClose decides what becomes of a deleted log when conn closes (STO-10.7). SQLite's last connection
+// checkpoints its own log, and then deletes whichever log is at the path. That is right only if nobody has
+// committed to a new one. The caller must call done after closing conn, and must leave conn open after an error.
+func (c *connection) prepareToClose() (done func(), err error) {
+	nothing := func() {}
+	if c.file == nil || !c.file.isLogDeleted() {
+		return nothing, nil
+	}
+	database := c.file.statIfPresent()
+	if database == nil {
+		return nothing, nil // SQLite leaves the logs alone if its file has moved
+	}
+
+	newLog, err := os.Stat(c.file.path + "-wal")
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		_, _ = c.checkpoint(context.Background(), "TRUNCATE") // at once, since this connection may not be the last
+		return nothing, nil
+	case err == nil && newLog.Size() == 0 && c.file.log.wasDeletedAfter(database):
+		// Others have only read since then. They may have cached pages, so only the last connection may checkpoint.
+		return nothing, nil
+	}
+
+	c.file.log.wasAbandoned.Store(true)
+	return preventCheckpoint(c.file.path)
+}
+
+// preventCheckpoint keeps connections that close from touching the database and its log, until done is called.
+func preventCheckpoint(database string) (done func(), err error) {
+	file, err := os.Open(database)
+	if err != nil {
+		return nil, err
+	}
+	if err := platform.ShareDatabase(file); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return func() { _ = file.Close() }, nil
+}
