@@ -33,7 +33,7 @@ func TestTheProgramGetsTheEntry(t *testing.T) {
 	run := func(ctx context.Context, e outbox.Entry) seen {
 		t.Helper()
 		file := filepath.Join(t.TempDir(), "seen")
-		if err := self(t, "record", file, "", "$x", "*", `"a"`, "it's", "x;y").Deliver(ctx, mine(e)); err != nil {
+		if err := self(t, "record", file, "", "a$x", "*", `"a"`, "it's", "k=x;y").Deliver(ctx, mine(e)); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(file)
@@ -49,7 +49,7 @@ func TestTheProgramGetsTheEntry(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	got := run(ctx, entry)
-	if want := []string{"$x", "*", `"a"`, "it's", "x;y"}; !slices.Equal(got.Args, want) {
+	if want := []string{"a$x", "*", `"a"`, "it's", "k=x;y"}; !slices.Equal(got.Args, want) {
 		t.Errorf("arguments %q, want %q", got.Args, want)
 	}
 	if got.Stdin != string(line)+"\n" || strings.Count(got.Stdin, "\n") != 1 {

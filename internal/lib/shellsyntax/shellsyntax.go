@@ -21,20 +21,32 @@ func Warning(words []string) string {
 }
 
 // Problem describes the first argument that only a shell would understand, or returns "". words are the
-// program and its arguments. The script of a shell or another interpreter is no problem. Nor is an operator
-// in the middle of a word, because addresses and patterns have those.
+// program and its arguments. The script of a shell or another interpreter is no problem.
 func Problem(words []string) string {
 	if len(words) < 2 || slices.Contains([]string{"cmd", "powershell", "pwsh"}, programName(words[0])) {
 		return ""
 	}
-	syntax := regexp.MustCompile("^([0-9&]?>|<[^>]*$|\\||&$|~/|`)|^\\S*(;|\\||&&)$|\\$(\\(|\\{?[A-Z_]{2})")
 	for at := 1; at < len(words); at++ {
-		if syntax.MatchString(words[at]) && !scriptFollows(words[:at]) {
+		if isShellSyntax(words[at]) && !scriptFollows(words[:at]) {
 			return fmt.Sprintf("%s runs without a shell, so it gets %q as an argument, just as it is written",
 				domain.Shorten(words[0]), domain.Shorten(words[at]))
 		}
 	}
 	return ""
+}
+
+// isShellSyntax reports whether an argument has an operator or an expansion. In the middle of a word, an operator
+// counts only after a plain name or path, because options' values, addresses and JSON have those characters too.
+func isShellSyntax(word string) bool {
+	const (
+		leadingOperator  = `^([0-9&]?>|<[^>]*$|\||&$)`
+		trailingOperator = `^\S*(;|\||&&)$`
+		operatorInWord   = `^[\pL\pN_./-]+(\||>|&&|;[^=]*$)`
+		home             = `^~(/|$)`
+		expansion        = "^`" + `|\$(\(|\{?[A-Z_]{2})|(^|=)\$\{?[a-z]`
+	)
+	patterns := []string{leadingOperator, trailingOperator, operatorInWord, home, expansion}
+	return regexp.MustCompile(strings.Join(patterns, "|")).MatchString(word)
 }
 
 // scriptFollows reports whether the words end with the option after which an interpreter takes its script.
