@@ -3,6 +3,8 @@ package deliverexec
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -96,6 +98,30 @@ func TestBackgroundChildIsNeitherAwaitedNorKilled(t *testing.T) {
 			eventually(t, "end of the group", func() bool { return !d.Running(entry) })
 		})
 	}
+}
+
+// The child waits until the send has ended, and then writes more than a pipe holds.
+// Rules: OUT-15.28
+func TestBackgroundChildSurvivesItsWritesToStandardError(t *testing.T) {
+	folder := t.TempDir()
+	script, proceed, done := filepath.Join(folder, "send.sh"), filepath.Join(folder, "proceed"), filepath.Join(folder, "done")
+	text := `(until [ -e "$1" ]; do sleep 0.05; done; head -c 1000000 /dev/zero >&2 && : >"$2") &`
+	if err := os.WriteFile(script, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	d, err := New("sh " + script + " " + proceed + " " + done)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	wantOutcome(t, d.Deliver(t.Context(), mine(sample())), outbox.Delivered)
+	if err := os.WriteFile(proceed, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "end of the child's work", func() bool {
+		_, err := os.Stat(done)
+		return err == nil
+	})
 }
 
 // The error shows the end of what the program said, in one line of at

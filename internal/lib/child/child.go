@@ -30,7 +30,7 @@ type Options struct {
 	DrainOutput time.Duration // how long to wait for more output after the program has exited
 
 	// Without a Guard, the rest of a stopped program's group is killed as soon as the program has exited, and
-	// what a program leaves behind of its own accord keeps running.
+	// what a program leaves behind of its own accord keeps running, and its later output is discarded.
 	//
 	// With a Guard, the program has no terminal, and its group never outlasts it. Each member gets SIGTERM
 	// and KillAfter to end, so that an agent can stop the commands that it runs in other sessions. On Linux, the
@@ -130,6 +130,9 @@ func (p *Process) Wait() Exit {
 
 	if err != nil || p.options.Stdout != nil {
 		p.pipes.drain(p.options.DrainOutput)
+	}
+	if mayLeaveProcesses := guard == nil && !wasStopped; mayLeaveProcesses {
+		p.pipes.handOver()
 	}
 	p.pipes.close()
 	return Exit{Code: p.cmd.ProcessState.ExitCode(), WasStopped: wasStopped, State: p.cmd.ProcessState.String()}

@@ -1,8 +1,10 @@
 package child
 
 import (
+	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,12 +13,16 @@ import (
 // maxBufferedBytes is more than the pipes of a program can hold when it exits.
 const maxBufferedBytes = 2 << 20
 
+// endOfPipeTime is how long a copier gets to reach the end of a pipe that nobody writes to any more.
+const endOfPipeTime = 10 * time.Millisecond
+
 // pipes copies a program's output to writers.
 type pipes struct {
-	readEnds, writeEnds []io.Closer
-	copiers             sync.WaitGroup
-	busyWriters         atomic.Int32 // how many calls of the writers are in progress
-	copiedBytes         atomic.Int64
+	readEnds    []*os.File
+	writeEnds   []io.Closer
+	copiers     sync.WaitGroup
+	busyWriters atomic.Int32 // how many calls of the writers are in progress
+	copiedBytes atomic.Int64
 }
 
 // to returns the write end of a new pipe, whose content is copied to w until all processes have closed that
@@ -32,6 +38,9 @@ func (p *pipes) to(w io.Writer) (*os.File, error) {
 		buffer := make([]byte, 32<<10)
 		for {
 			n, err := readEnd.Read(buffer)
+			if errors.Is(err, os.ErrDeadlineExceeded) {
+				discardRest(readEnd)
+			}
 			if err != nil {
 				return
 			}
@@ -66,9 +75,33 @@ func (p *pipes) drain(linger time.Duration) {
 	}
 }
 
+// handOver ends the copying, but lets the processes that a program has left behind go on writing. Their next write
+// to a closed pipe would kill them. On Windows, where pipes have no deadlines, it does nothing.
+func (p *pipes) handOver() {
+	deadline := time.Now().Add(endOfPipeTime)
+	for _, end := range p.readEnds {
+		if err := end.SetReadDeadline(deadline); err != nil {
+			return
+		}
+	}
+	p.copiers.Wait()
+}
+
+// discardRest starts a process that empties a pipe until its last writer has ended, which may be after this process.
+func discardRest(readEnd *os.File) {
+	cat := exec.Command("cat") //nolint:noctx // it must outlive every context
+	cat.Stdin, cat.Dir, cat.SysProcAttr = readEnd, "/", detachedAttributes()
+	if err := cat.Start(); err != nil {
+		return // the program's result stands, and nothing else can be done for what it has left
+	}
+	go func() { _ = cat.Wait() }()
+}
+
 // close ends the copying. No writer is called after it has returned.
 func (p *pipes) close() {
-	closeAll(p.readEnds...)
+	for _, end := range p.readEnds {
+		closeAll(end)
+	}
 	p.copiers.Wait()
 }
 
