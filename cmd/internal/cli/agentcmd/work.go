@@ -45,10 +45,11 @@ failure uses one of the job's attempts. Ctrl-C stops the program and gives its
 job back.
 
 With --commit, a job is done only if it has changed something, --check passes,
-and git accepts the commit. After a failed check, the next attempt repairs the
-work. Work that stays unfinished goes to a branch below unfinished/. The check
-and git's hooks run what the agent has written, outside its sandbox. No agent
-starts if a hook rejects the job's first line as the subject of a commit.
+and git accepts the commit. After a failed check, a crash or a timeout, the next
+attempt gets the same files. Work that stays unfinished goes to a branch below
+unfinished/. The check and git's hooks run what the agent has written, outside
+its sandbox. No agent starts if a hook rejects the job's first line as the
+subject of a commit.
 
 Exits 1 if dead letters remain, or after three jobs in a row have failed.
 The guide is "tundish docs jobs".`

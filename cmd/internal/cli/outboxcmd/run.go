@@ -35,7 +35,8 @@ func run(env *cli.Env) *cobra.Command {
 A route's SPEC names the receiver: mail:, exec:PROGRAM, an http:// or https://
 URL, opencode:URL or inbox:QUEUE. mail: sends each prompt as a message to the
 agent whose name is the prompt's session. GLOB limits a route to matching
-workspaces. PROGRAM runs without a shell. Its arguments are split at spaces;
+workspaces. PROGRAM runs without a shell, so shell syntax is refused: write a
+script for a pipe or a variable. The program's arguments are split at spaces;
 only on Windows can double quotes join them. The first matching route wins, and
 --deliver takes precedence over the configuration. Its routes have no verifier,
 ledger or order, so the worker warns if they override one that has. Prompts
