@@ -40,7 +40,7 @@ func Problem(words []string) string {
 func isShellSyntax(word string) bool {
 	const (
 		leadingOperator  = `^([0-9&]?>|<[^>]*$|\||&$)`
-		trailingOperator = `^\S*(;|\||&&)$`
+		trailingOperator = `^\S*(\||&&)$|^[^=\s]*;$` // a list of settings may end in a semicolon
 		operatorInWord   = `^[\pL\pN_./-]+(\||>|&&|;[^=]*$)`
 		home             = `^~(/|$)`
 		expansion        = "^`" + `|\$(\(|\{?[A-Z_]{2})|(^|=)\$\{?[a-z]`
