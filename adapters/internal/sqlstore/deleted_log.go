@@ -176,11 +176,24 @@ func (c *connection) prepareToClose() (done func(), err error) {
 		return nothing, nil
 	case err == nil && newLog.Size() == 0 && c.file.log.wasDeletedAfter(database):
 		// Others have only read since then. They may have cached pages, so only the last connection may checkpoint.
-		return nothing, nil
+		return func() { c.file.noteIfNotLast(newLog) }, nil
 	}
 
 	c.file.log.wasAbandoned.Store(true)
 	return preventCheckpoint(c.file.path)
+}
+
+// noteIfNotLast records that the deleted log was not saved, if the store's connections have closed and newLog is
+// still there. The last connection of all processes would have deleted it after its checkpoint.
+func (f *dbFile) noteIfNotLast(newLog fs.FileInfo) {
+	f.log.mu.Lock()
+	defer f.log.mu.Unlock()
+	if f.log.holders > 0 {
+		return
+	}
+	if now, err := os.Stat(f.path + "-wal"); err == nil && os.SameFile(now, newLog) {
+		f.log.wasAbandoned.Store(true)
+	}
 }
 
 // preventCheckpoint keeps connections that close from touching the database and its log, until done is called.
