@@ -52,5 +52,6 @@
 // Start at run.go. A worker (worker.go) scans the store for lanes with work (scan.go)
 // and gives each a slot in its pool (pool.go). For each lane, it takes the lease
 // (take.go), sends or verifies one entry (job.go), and stores the outcome (record.go).
+// It finds the given-up entries that are due for another check in check.go.
 // The decisions are made in package domain/outbox.
 package outbox

@@ -16,7 +16,6 @@ import (
 const (
 	day       = 24 * time.Hour
 	monthTick = 20 * time.Minute
-	giveUpAge = 40 * monthTick / 2 // two workers take turns with the 40 verifications
 )
 
 // monthRoute says how the workers of a simulated month can resolve an unknown outcome.
@@ -135,21 +134,16 @@ func (p monthPrompt) countCalls(calls []monthCall, from, to time.Duration) (coun
 	return count
 }
 
-// monthTries returns how many tries the two workers can give a prompt between two ages, however busy its workspace is.
-func monthTries(from, to time.Duration) (tries int) {
-	for age := from; age <= to; age += age / 4 {
-		tries += 2
-	}
-	return tries
-}
+// monthChecks is the most checks that a prompt can get in its week. Each of the two workers looks for them once a day.
+const monthChecks = 2 * 7
 
-// maxSendsOf returns how often a prompt that always fails may be sent. Only on an idempotent route is a try a send.
+// maxSendsOf returns how often a prompt that always fails may be sent. Only on an idempotent route is a check a send.
 func (route monthRoute) maxSendsOf(text string) int {
 	switch {
 	case text == "fails: refusal":
 		return 5
 	case route.isIdempotent:
-		return 1 + 40 + monthTries(giveUpAge, 7*day)
+		return 1 + 40 + monthChecks
 	}
 	return 1
 }
@@ -266,20 +260,20 @@ func (r *rig) checkFates(client *Service, route monthRoute, receiver *monthRecei
 		if sends, limit := receiver.sends[p.id], route.maxSendsOf(p.text); sends > limit {
 			r.Errorf("the prompt %q was sent %d times, want at most %d", p.text, sends, limit)
 		}
-		if verifications, limit := p.countCalls(cost.verifications, 0, end), 40+monthTries(giveUpAge, end); verifications > limit {
+		if verifications, limit := p.countCalls(cost.verifications, 0, end), 40+monthChecks; verifications > limit {
 			r.Errorf("the prompt %q was verified %d times, want at most %d", p.text, verifications, limit)
 		}
 
 		lateSends := p.countCalls(cost.sends, staleAge, end)
 		lateChecks := max(p.countCalls(cost.verifications, staleAge, end), p.countCalls(cost.queries, staleAge, end))
-		if limit := monthTries(staleAge, end); lateSends > 0 || lateChecks > limit {
-			r.Errorf("when the prompt %q was stale, it had %d sends and %d checks, want none and at most %d", p.text, lateSends, lateChecks, limit)
+		if lateSends > 0 || lateChecks > 0 {
+			r.Errorf("when the prompt %q was stale, it had %d sends and %d checks, want none", p.text, lateSends, lateChecks)
 		}
 	}
 }
 
 // Rules: OUT-14.8, OUT-14.10
-func TestAMonthOfTrafficGivesFailingPromptsOnlyTheirTries(t *testing.T) {
+func TestAMonthOfTrafficGivesFailingPromptsOnlyTheirChecks(t *testing.T) {
 	short.Skip(t)
 	for name, route := range map[string]monthRoute{
 		"plain":               {},

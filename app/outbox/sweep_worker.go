@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/tundish-go/tundish/internal/domain/outage"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -29,7 +28,7 @@ func (w *worker) startSweeps(ctx context.Context) {
 
 	workspaces := map[string]bool{}
 	err := w.s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
-		if route, _ := w.s.findRoute(w.routes, e.WorkspaceID); route.Ledger != nil && !outage.IsStale(e, w.s.now()) {
+		if route, _ := w.s.findRoute(w.routes, e.WorkspaceID); route.Ledger != nil && !e.Stale(w.s.now()) {
 			workspaces[e.WorkspaceID] = true
 		}
 		return nil
@@ -56,7 +55,7 @@ func (w *worker) sweepUntilStalled(ctx context.Context, workspace string) {
 	begin, _ := stop.(int64)
 	route, timeouts := w.s.routeOrDefault(workspace), 0
 	sweepOne := func(e Entry) (Sweep, error) {
-		if outage.IsStale(e, w.s.now()) {
+		if e.Stale(w.s.now()) {
 			return Sweep{}, nil
 		}
 

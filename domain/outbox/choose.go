@@ -16,6 +16,8 @@ const (
 	OrderTurns  Order = "turns"
 )
 
+func (o Order) isStrict() bool { return o == OrderStrict || o == OrderTurns }
+
 // Action is what a worker does next in a lane.
 type Action uint8
 
@@ -42,7 +44,7 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 			}
 			return e, StartSend
 		}
-		if order == OrderStrict || order == OrderTurns {
+		if order.isStrict() {
 			break
 		}
 	}

@@ -15,7 +15,7 @@ const (
 	StatusPending    = "pending"    // waiting to be sent
 	StatusDelivering = "delivering" // being sent, or the receiver is still deciding about an earlier attempt
 	StatusVerifying  = "verifying"  // the outcome of its last send is unknown, and is being verified
-	StatusError      = "error"      // given up, until a person or a sweep resumes it
+	StatusError      = "error"      // given up, until a person, a sweep or a check resumes it
 	StatusParked     = "parked"     // its workspace is parked
 )
 
@@ -60,7 +60,7 @@ type Entry struct {
 	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began
 	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
 	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
-	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent or verified before this time; zero means now
+	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent, verified or checked before this time; zero means now
 	PriorSince     time.Time `json:"priorSince,omitzero"`      // since when the receiver has been deciding about an earlier attempt
 	Deliverer      string    `json:"deliverer,omitempty"`      // the Kind of the last send's deliverer
 	PeerID         string    `json:"peerID,omitempty"`         // identifies the last send at the receiver, such as a message id or a process id
@@ -165,8 +165,8 @@ func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }
 
-// Waits reports whether the entry will be sent or verified once NextAttemptAt has come. For all
-// other entries, NextAttemptAt has no meaning.
+// Waits reports whether the entry will be sent or verified once NextAttemptAt has come. For an
+// entry in error, that is the time of its next check; see [Entry.AwaitsCheck].
 func (e Entry) Waits() bool {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:

@@ -29,7 +29,12 @@ type (
 	}
 	// Recovered reports that a send was interrupted because its worker died.
 	Recovered struct{}
-	// Verified is the end of a verification, or the finding that the route has no verifier.
+	// CheckBegun is the start of the check of an entry in error, which [Policy.ChooseCheck] has chosen.
+	// The check ends with Verified or, if it is a send that has succeeded, with Settled.
+	CheckBegun struct {
+		Deliverer string // kind of the deliverer; empty if the check is no send
+	}
+	// Verified is the end of a verification or a check, or the finding that the route has no verifier.
 	Verified struct {
 		Verdict    Verdict
 		Err        string
@@ -48,7 +53,7 @@ type (
 	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, which is a
 	// recheck of such entries.
 	Swept struct{ Ledger Ledger }
-	// Reached reports that the receiver is reachable again.
+	// Reached is a sweep's request to verify an entry in error again, because its receiver is reachable.
 	Reached struct{}
 	// Parked reports that a person has parked the entry's workspace.
 	Parked struct{ Reason string }
@@ -56,15 +61,16 @@ type (
 	Unparked struct{}
 )
 
-func (StageOut) event()  {}
-func (Settled) event()   {}
-func (Recovered) event() {}
-func (Verified) event()  {}
-func (Retried) event()   {}
-func (Swept) event()     {}
-func (Reached) event()   {}
-func (Parked) event()    {}
-func (Unparked) event()  {}
+func (StageOut) event()   {}
+func (Settled) event()    {}
+func (Recovered) event()  {}
+func (CheckBegun) event() {}
+func (Verified) event()   {}
+func (Retried) event()    {}
+func (Swept) event()      {}
+func (Reached) event()    {}
+func (Parked) event()     {}
+func (Unparked) event()   {}
 
 // Effect is what the worker must do after a transition.
 type Effect uint8

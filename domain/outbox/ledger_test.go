@@ -182,7 +182,7 @@ func TestLedgerIsAskedBeforeAnEntryGoesToError(t *testing.T) {
 				case "wait":
 					r.changes = heldUp(b)
 				default:
-					r.changes = b.failed
+					r.changes = also(b.failed, postponed(p))
 				}
 				r.check(t)
 			}

@@ -21,7 +21,7 @@ func TestRestoredEntryIsVerifiedBeforeItIsSent(t *testing.T) {
 		{"absent at the second look", policy(verifiable), with(was, passes(1)), Verified{Verdict: VerdictAbsent}, []change{known, passes(0)}, Store, nil},
 		{"no verdict", policy(verifiable), was, Verified{Err: "no"}, []change{passes(1), says("no"), due(3 * time.Second)}, Store, nil},
 		{"no verdict, the last", policy(verifiable), with(was, passes(39)), Verified{},
-			[]change{passes(40), status(StatusError), reason(ReasonUnverifiable)}, Store, nil},
+			[]change{passes(40), status(StatusError), reason(ReasonUnverifiable), postponed(policy(verifiable))}, Store, nil},
 		{"ledger, not asked yet", policy(ledgered), was, Verified{NoVerifier: true}, nil, Probe, nil},
 		{"ledger, delivered", policy(ledgered), was, asked("FAILED", "ADMITTED"), nil, Finish, nil},
 		{"ledger, no row", policy(ledgered), was, asked("", ""), []change{known}, Store, nil},

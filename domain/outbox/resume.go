@@ -5,16 +5,12 @@ import "time"
 // onRetried moves an entry out of error at a person's request, and resets its counts. An unknown
 // outcome is verified first, unless the person asks to resend. If nothing can verify it, only
 // such a request is accepted.
-//
-// The worker may have a verifier that this process lacks. So the worker decides, unless it has
-// already reported that it has none.
 func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	if e.Status != StatusError {
 		return e, Store, WrongState
 	}
 	mustResolve := e.Unknown && !ev.Resend
-	canResolve := p.canResolveUnknown() || e.Reason != ReasonNoVerifier
-	if mustResolve && !canResolve {
+	if mustResolve && !p.workerMayResolve(e) {
 		return e, Store, NeedsConfirmation
 	}
 
@@ -35,12 +31,23 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 // duplicate: by a verifier, or by a resend to a receiver that ignores duplicates.
 func (p Policy) canResolveUnknown() bool { return p.Verifiable || p.Idempotent }
 
+// workerMayResolve reports whether a worker may be able to resolve the unknown outcome of an entry in error.
+// It may have a verifier that this process lacks. So it gets the entry, unless it has reported that it has none.
+func (p Policy) workerMayResolve(e Entry) bool {
+	return p.canResolveUnknown() || e.Reason != ReasonNoVerifier
+}
+
 // onReceiverReachable restarts the verification of an entry in error with an unknown outcome, now that its
 // receiver is reachable again.
 func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
-	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
+	if !e.isGivenUpInDoubt() || !p.workerMayResolve(e) {
 		return e, Store, WrongState
 	}
+	return p.asVerifying(e), Store, nil
+}
+
+// asVerifying returns an entry in error with all its verifications ahead of it.
+func (p Policy) asVerifying(e Entry) Entry {
 	// A count at the limit is lowered by one, so that another outage does not exceed it (OUT-13.7).
 	// It is never lowered further, because [Entry.Earlier] needs it to find the attempts of an older
 	// release.
@@ -49,7 +56,7 @@ func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	}
 	e.VerifyAttempts, e.Reason = 0, ""
 	setStage(&e, StatusVerifying, time.Time{})
-	return e, Store, nil
+	return e
 }
 
 // asNeverSent turns an entry from a restored backup into an ordinary pending entry. Call it once it

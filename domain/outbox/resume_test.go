@@ -32,9 +32,9 @@ func TestEachVerdictLeadsToItsState(t *testing.T) {
 			[]change{says("unreachable"), notPrior, status(StatusVerifying), passes(1), due(3 * time.Second)}, Store, nil},
 		{"inconclusive, the 39th", p, verifying(passes(38)), vague, []change{says("unreachable"), passes(39), due(2 * time.Minute)}, Store, nil},
 		{"inconclusive, the 40th", p, verifying(passes(39)), vague,
-			[]change{says("unreachable"), status(StatusError), passes(40), reason(ReasonUnverifiable)}, Store, nil},
+			[]change{says("unreachable"), status(StatusError), passes(40), reason(ReasonUnverifiable), postponed(p)}, Store, nil},
 		{"inconclusive, past the bound", p, verifying(passes(40)), vague,
-			[]change{says("unreachable"), status(StatusError), passes(40), reason(ReasonUnverifiable)}, Store, nil},
+			[]change{says("unreachable"), status(StatusError), passes(40), reason(ReasonUnverifiable), postponed(p)}, Store, nil},
 		{"inconclusive, parked", p, aside(verifying()), vague, []change{says("unreachable"), passes(1), due(3 * time.Second)}, Store, nil},
 		{"inconclusive, parked, the 40th", p, aside(verifying(passes(39))), vague,
 			[]change{says("unreachable"), from(StatusError), passes(40)}, Store, nil},
@@ -44,14 +44,13 @@ func TestEachVerdictLeadsToItsState(t *testing.T) {
 	})
 }
 
-// An entry is not verified while it is being sent, if its outcome is known, or after it
-// was given up.
+// An entry is not verified while it is being sent, or if its outcome is known.
 // Rules: OUT-13.4
 func TestOnlyAnOpenUnknownOutcomeIsVerified(t *testing.T) {
 	var rows []row
 	for _, ev := range []Verified{{}, {Verdict: VerdictDelivered}, {Verdict: VerdictAbsent}, {NoVerifier: true}} {
 		for name, e := range map[string]Entry{
-			"pending": pending(), "prior": waiting(), "error": errored(), "error, unknown": doubted(),
+			"pending": pending(), "prior": waiting(), "error": errored(),
 			"parked, was pending": aside(pending()), "parked, was asked about": aside(waiting()), "parked, error": aside(doubted(), from(StatusError)),
 		} {
 			rows = append(rows, row{name, policy(verifiable), e, ev, nil, Store, WrongState})
@@ -105,7 +104,8 @@ func TestReachedReceiverIsAskedOnlyAboutUnverifiedEntries(t *testing.T) {
 		{"unreachable too often", policy(verifiable), doubted(reason(ReasonUnreachable), transients(20)), Reached{}, also(verify, transients(19)), Store, nil},
 		{"the limit was lowered", policy(verifiable), doubted(transients(25)), Reached{}, verify, Store, nil},
 		{"unreachable at times", policy(verifiable), doubted(transients(19)), Reached{}, verify, Store, nil},
-		{"nobody to ask", policy(), doubted(), Reached{}, nil, Store, WrongState},
+		{"only the worker has a verifier", policy(), doubted(), Reached{}, verify, Store, nil},
+		{"nobody to ask", policy(), doubted(reason(ReasonNoVerifier)), Reached{}, nil, Store, WrongState},
 		{"known", policy(verifiable, idempotent), errored(), Reached{}, nil, Store, WrongState},
 		{"parked, error", policy(verifiable), aside(doubted(), from(StatusError)), Reached{}, nil, Store, WrongState},
 	})

@@ -21,6 +21,8 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 		return p.onSettled(e, ev, now)
 	case Recovered:
 		return p.onRecovered(e)
+	case CheckBegun:
+		return p.onCheckBegun(e, ev, now)
 	case Verified:
 		return p.onVerified(e, ev, now)
 	case Retried:
@@ -202,7 +204,7 @@ func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, E
 		}
 	}
 	setStage(&e, StatusError, time.Time{})
-	return e, Store, nil
+	return p.withNextCheck(e, now), Store, nil
 }
 
 // onRecovered handles a send whose worker has died. Its outcome is unknown, so it is verified.
@@ -230,6 +232,8 @@ func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, 
 	switch {
 	case e.Sending():
 		return e, Store, Busy
+	case e.isGivenUpInDoubt():
+		return p.onChecked(e, ev, now)
 	case ev.Moved && e.Stage() == StatusDelivering: // the receiver that was deciding cannot be asked again
 		e.Unknown, e.VerifyAttempts = true, 0
 		setStage(&e, StatusVerifying, time.Time{})

@@ -94,7 +94,7 @@ func TestRepeatedSendCountsAsAVerification(t *testing.T) {
 			row{name + ", the 39th", policy(idempotent), sending(unknown, passes(38)), settled(o),
 				[]change{idle, says("said so"), status(StatusVerifying), passes(39), due(2 * time.Minute)}, Store, nil},
 			row{name + ", the 40th", policy(idempotent), sending(unknown, passes(39)), settled(o),
-				[]change{idle, says("said so"), status(StatusError), passes(40), reason(ReasonUnverifiable)}, Store, nil},
+				[]change{idle, says("said so"), status(StatusError), passes(40), reason(ReasonUnverifiable), postponed(policy(idempotent))}, Store, nil},
 			row{name + ", parked, the 40th", policy(idempotent), aside(sending(unknown, passes(39))), settled(o),
 				[]change{idle, says("said so"), from(StatusError), passes(40)}, Store, nil})
 	}

@@ -153,7 +153,20 @@ func (w *world) work() {
 		w.ship()
 	case Verify:
 		w.verify()
+	case Rest:
+		w.checkGivenUp()
 	}
+}
+
+// checkGivenUp asks the verifier about a given-up entry, if its time has come.
+func (w *world) checkGivenUp() {
+	if _, action := w.p.ChooseCheck([]Entry{w.e}, OrderDue, w.now); action != Verify {
+		return
+	}
+	if _, err := w.tell(func(*Ledger) Event { return CheckBegun{} }); err != nil {
+		w.t.Fatalf("what was chosen is refused: %v", err)
+	}
+	w.verify()
 }
 
 func (w *world) ship() {

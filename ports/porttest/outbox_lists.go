@@ -12,6 +12,7 @@ import (
 func listTopics() []outboxTopic {
 	return []outboxTopic{
 		{"lists obey every field of a query", testEntryList},
+		{"lists obey the bounds of checks", testCheckBounds},
 		{"an unreadable row harms no other", testUnreadable},
 		{"figures are counted", testFigures},
 	}
@@ -186,4 +187,44 @@ func testFigures(t *testing.T, f OutboxFactory) {
 	want["sent"] += 8
 	p.reopen()
 	p.view(func(r storage.OutboxReader) { same(t, "with entries", figures(r), want) })
+}
+
+// testCheckBounds stores entries on both sides of each bound.
+// Rules: OUT-14.9
+func testCheckBounds(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	bounds := storage.CheckBounds{Since: moment(10), Now: moment(20), Beyond: moment(30)}
+	var selected []string
+	for _, c := range []struct {
+		id         string
+		change     func(*outbox.Entry)
+		isSelected bool
+	}{
+		{"ob_no_time", func(*outbox.Entry) {}, true},
+		{"ob_known", func(e *outbox.Entry) { e.Unknown = false }, false},
+		{"ob_waiting", func(e *outbox.Entry) { e.Status = outbox.StatusVerifying }, false},
+		{"ob_old", func(e *outbox.Entry) { e.LastAttemptAt = moment(9) }, false},
+		{"ob_never_sent", func(e *outbox.Entry) { e.AcceptedAt, e.LastAttemptAt = moment(10), time.Time{} }, true},
+		{"ob_now", func(e *outbox.Entry) { e.NextAttemptAt = moment(20) }, true},
+		{"ob_soon", func(e *outbox.Entry) { e.NextAttemptAt = moment(21) }, false},
+		{"ob_late", func(e *outbox.Entry) { e.NextAttemptAt = moment(30) }, false},
+		{"ob_beyond", func(e *outbox.Entry) { e.NextAttemptAt = moment(31) }, true},
+	} {
+		e := prompt(home(), c.id)
+		e.Status, e.Unknown, e.LastAttemptAt = outbox.StatusError, true, moment(10)
+		c.change(&e)
+		p.insert(e)
+		if c.isSelected {
+			selected = append(selected, c.id)
+		}
+	}
+
+	p.view(func(r storage.OutboxReader) {
+		query := storage.EntryQuery{Status: outbox.StatusError, Checks: bounds, HeadsOnly: true}
+		all := entries(r, query)
+		same(t, "all", idsIn(all), selected)
+
+		query.Workspace, query.AfterSeq, query.Limit = home().Workspace, all[0].Seq, 2
+		same(t, "a page", idsIn(entries(r, query)), selected[1:3])
+	})
 }

@@ -75,6 +75,13 @@ func (r reader) Leases() ([]storage.LaneLease, error) {
 	return leases, nil
 }
 
+// isWithin reports whether bounds select an entry.
+func isWithin(e outbox.Entry, bounds storage.CheckBounds) bool {
+	isRecent := !e.AcceptedAt.Before(bounds.Since) || !e.LastAttemptAt.Before(bounds.Since)
+	isDue := !e.NextAttemptAt.After(bounds.Now) || e.NextAttemptAt.After(bounds.Beyond)
+	return bounds.Now.IsZero() || e.Unknown && isRecent && isDue
+}
+
 func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 	var found []outbox.Entry
 	for lane, entries := range r.entries.Rows {
@@ -86,7 +93,7 @@ func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 		for _, e := range entries {
 			e = readableCopy(e)
 			otherStatus := query.Status != "" && e.Status != query.Status
-			if e.Seq <= query.AfterSeq || otherStatus {
+			if e.Seq <= query.AfterSeq || otherStatus || !isWithin(e, query.Checks) {
 				continue
 			}
 			if query.HeadsOnly {

@@ -10,11 +10,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -99,4 +101,40 @@ func TestOutboxNamesAnInvalidSetting(t *testing.T) {
 			t.Errorf("%s: %v", test.settings, err)
 		}
 	}
+}
+
+// shiftedClock is the system's clock, moved ahead.
+type shiftedClock struct {
+	ports.Clock
+	ahead time.Duration
+}
+
+func (c *shiftedClock) Now() time.Time { return c.Clock.Now().Add(c.ahead) }
+
+// Rules: OUT-14.8, OUT-14.9
+func TestGivenUpPromptsAreCheckedAtTheTimeThatTheyShare(t *testing.T) {
+	onBoth(t, func(t *testing.T, database string) {
+		clock, verdict := &shiftedClock{Clock: ports.SystemClock()}, outbox.VerdictInconclusive
+		prompts := must(openWith(t, database, "{max_verify_attempts: 1}").Outbox(outbox.Options{Clock: clock}))
+		prompts.SetVerifier(func(context.Context, string, string, outbox.Entry) outbox.Verdict { return verdict })
+		runAfter := func(pause time.Duration) outbox.Round {
+			clock.ahead += pause
+			return must(prompts.RunOnce(t.Context(), func(context.Context, string, string, outbox.Entry) error {
+				return outbox.Ambiguous(errors.New("cut"))
+			}))
+		}
+
+		for _, text := range []string{"first", "second"} {
+			must(prompts.Accept(t.Context(), "web", "s", "", "", text, nil))
+			runAfter(0)
+			runAfter(5 * time.Second)
+		}
+		givenUp := must(prompts.List(t.Context(), "web", "s"))
+		equal(t, "the second's check", givenUp[1].NextAttemptAt.UnixMilli(), givenUp[0].NextAttemptAt.UnixMilli())
+		equal(t, "before that time", runAfter(0), outbox.Round{})
+
+		verdict = outbox.VerdictDelivered
+		equal(t, "the first check", runAfter(7*time.Minute), outbox.Round{Verified: 1, Delivered: 1})
+		equal(t, "the second check", runAfter(0), outbox.Round{Verified: 1, Delivered: 1})
+	})
 }

@@ -204,14 +204,14 @@ func (b bench) serverSlow(t *testing.T) {
 	}
 }
 
-// A prompt is given up during an outage. Its one try finds out whether the server has stored it.
+// A prompt is given up during an outage. Its next check finds out whether the server has stored it.
 func (b bench) givenUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		isStored  bool
 		wantPosts int
 	}{
-		"never stored": {isStored: false, wantPosts: 3},
-		"stored":       {isStored: true, wantPosts: 2},
+		"never stored": {isStored: false, wantPosts: 2},
+		"stored":       {isStored: true, wantPosts: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			const text = "The outage begins with this."
@@ -227,7 +227,7 @@ func (b bench) givenUp(t *testing.T) {
 			} else {
 				wire.losesPrompt = beginOutage
 			}
-			o.worker(t, wire.URL)
+			worker := o.worker(t, wire.URL)
 			eventually(t, func() error {
 				if left := o.run(t, "list", "--json"); !strings.Contains(left, `"unverifiable"`) {
 					return fmt.Errorf("not given up: %s", left)
@@ -235,9 +235,12 @@ func (b bench) givenUp(t *testing.T) {
 				return nil
 			})
 
+			worker.kill()
 			wire.isDown.Store(false)
-			o.run(t, "accept", "w", b.server.newSession(t), "The outage is over.")
-			o.drained(t) // within less than the five minutes before a second try
+			for _, later := range []time.Duration{7 * time.Minute, 8 * time.Minute} { // the check, and the send if the prompt is absent
+				o.run(t, "run", "--once", "--deliver", "opencode:"+wire.URL, "--now", fmt.Sprint(time.Now().Add(later).Unix()))
+			}
+			o.drained(t)
 			b.server.once(t, session, text, true)
 			if n := len(wire.passed()); n != c.wantPosts {
 				t.Errorf("%d prompts were posted, want %d", n, c.wantPosts)

@@ -25,8 +25,8 @@ UPDATE outbox_entry AS e SET last_error = '` + evidence.Note + `' WHERE ` + isPe
 )
 
 // ParkWorkspaces is called after a restore. It parks each workspace that has entries still to be
-// sent or verified, and returns the number of newly parked workspaces. It also marks the outcome of
-// each pending entry as unknown, because the entry may have been sent since the backup was made.
+// sent, verified or checked, and returns the number of newly parked workspaces. It also marks the outcome
+// of each pending entry as unknown, because the entry may have been sent since the backup was made.
 func ParkWorkspaces(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) {
 	for _, statement := range []string{skipRecordedDeliveries, noteUnresolvedSends, doubtPending} {
 		if _, err := t.Exec(statement); err != nil {
@@ -35,6 +35,6 @@ func ParkWorkspaces(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) 
 	}
 	return t.Exec(`
 INSERT INTO outbox_hold (workspace, since_ms, reason)
-SELECT DISTINCT workspace, ?, ? FROM outbox_entry WHERE status NOT IN (?, ?)
+SELECT DISTINCT workspace, ?, ? FROM outbox_entry WHERE status <> ? AND (status <> ? OR unknown)
 ON CONFLICT (workspace) DO NOTHING`, toMS(hold.Since), hold.Reason, outbox.StatusParked, outbox.StatusError)
 }

@@ -61,7 +61,7 @@ func pages() (all []storage.EntryQuery) {
 			storage.EntryQuery{Workspace: "w", Status: status, Limit: 9},
 			storage.EntryQuery{Workspace: "w", Session: "s", Status: status, Limit: 9})
 	}
-	return all
+	return append(all, storage.EntryQuery{Status: outbox.StatusError, Limit: 9, Checks: storage.CheckBounds{Now: at(9)}})
 }
 
 // checkPlan refuses a plan that looks at rows in vain. Cleaning up a workspace,

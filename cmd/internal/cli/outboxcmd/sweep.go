@@ -16,10 +16,15 @@ func sweep(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep WORKSPACE",
 		Short: "Recheck whether failed prompts arrived",
-		Long: `Recheck a workspace's failed prompts now: query the ledger, and verify those
-whose last send may have arrived. Use it when a receiver has just come back.
-Unlike the worker, it also resumes prompts that failed over a week ago, so
-dismiss those that you no longer want first.
+		Long: `Recheck a workspace's failed prompts now: query the ledger, and let the worker
+verify those whose last send may have arrived. Use it when a receiver has just
+come back. If the workspace has no route in the configuration, as in a service
+whose routes are in Go, the worker still verifies them, but no ledger is asked.
+
+A sweep can resend a prompt: on an idempotent route, if the verifier says that
+it is absent, or if the receiver was unavailable and its ledger lacks the
+prompt. Unlike the worker, it also resumes prompts that failed over a week ago,
+so dismiss those that you no longer want first.
 
 Standard error reports how many ledger queries failed, or that there is no
 ledger or verifier to ask.`,
@@ -44,7 +49,7 @@ ledger or verifier to ask.`,
 				if n := done.Indeterminate; n > 0 {
 					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
 				}
-				noteIfNothingToQuery(env, all, args[0])
+				noteWhatWasNotAsked(env, all, args[0], done)
 				return nil
 			})
 		},
@@ -60,15 +65,15 @@ type sweptJSON struct {
 	Indeterminate int    `json:"indeterminate"`
 }
 
-// noteIfNothingToQuery prints a note if a sweep can find out nothing about a workspace, because it
-// has no route, or its route has no ledger or verifier.
-func noteIfNothingToQuery(env *cli.Env, all []outbox.Route, workspace string) {
-	const remedy = "use tundish outbox retry or dismiss for its prompts in error"
+// noteWhatWasNotAsked prints a note if a workspace has no route, or if its route has nobody to ask and
+// the sweep has left nothing to a worker either.
+func noteWhatWasNotAsked(env *cli.Env, all []outbox.Route, workspace string, done outbox.Sweep) {
+	const remedy = "use tundish outbox retry or dismiss for the prompts that stay in error"
 	at := slices.IndexFunc(all, func(r outbox.Route) bool { return r.Matches(workspace) })
 	switch {
 	case at < 0:
-		env.Note("workspace %q has no route in the configuration, so nobody can be asked; %s", workspace, remedy)
-	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent:
+		env.Note("workspace %q has no route in the configuration, so no ledger was asked; %s", workspace, remedy)
+	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent && done.Rearmed == 0:
 		env.Note("the route of workspace %q has no ledger and no verifier, so nobody can be asked; %s", workspace, remedy)
 	}
 }
