@@ -1,6 +1,9 @@
 package commits
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // maxListedDoubts limits each list of files that stay out whether the agent reads of them or not.
 const maxListedDoubts = 50
@@ -28,9 +31,10 @@ func (b Briefing) String() (text string) {
 	}
 	if len(b.Doubts) > 0 {
 		text += "\n\nThe changes will be committed for you. First check that .gitignore is right for the files below, whose paths begin at the top of the repository. Secrets and local data must stay out of git. Do not stage, commit or delete these files." +
-			b.list(Staged, "Git ignores these files, but they were staged. They will not be committed while git ignores them. If one belongs in git, as a test fixture does, change .gitignore so that git no longer ignores that file. Otherwise do nothing.") +
-			b.list(Uncovered, "Git ignored these files or their folders before the job, and no longer does. They will not be committed, whatever you do. Add them to .gitignore, so that nobody commits them by accident. The exception is a file that the job is meant to bring into git: do not ignore that, and say that the user must commit it.") +
-			b.list(Namesake, "These files are new, and each has the name of an ignored file that has vanished. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
+			b.list(Doubt{Kind: Staged}, "Git ignores these files, but they were staged. They will not be committed while git ignores them. If one belongs in git, as a test fixture does, change .gitignore so that git no longer ignores that file. Otherwise do nothing.") +
+			b.list(Doubt{Kind: Staged, WasIgnored: true}, "Git ignores these files, but they were staged. They will not be committed, whatever you do, because git already ignored them or their folders earlier. Leave them ignored. If one belongs in git, say that the user must commit it.") +
+			b.list(Doubt{Kind: Uncovered, WasIgnored: true}, "Git ignored these files or their folders earlier, and no longer does. They will not be committed, whatever you do. Add them to .gitignore, so that nobody commits them by accident. The exception is a file that the job is meant to bring into git: do not ignore that, and say that the user must commit it.") +
+			b.list(Doubt{Kind: Namesake}, "These files are new, and each has or had the name of an ignored file that has vanished. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
 	}
 	if b.WasCutOff {
 		text += "\n\nThe last attempt was cut off. Whatever it has changed is still in the folder. Look at that first, and then finish the job."
@@ -38,26 +42,24 @@ func (b Briefing) String() (text string) {
 	return text
 }
 
-// list returns a paragraph about the doubts of one kind, or "". It omits no namesake, because silence commits those.
-func (b Briefing) list(kind DoubtKind, explanation string) string {
-	doubts := OfKind(kind, b.Doubts)
+// list returns a paragraph about the doubts that are like one, or "". It omits no namesake, because silence commits those.
+func (b Briefing) list(like Doubt, explanation string) string {
+	doubts := slices.DeleteFunc(OfKind(like.Kind, b.Doubts), func(doubt Doubt) bool { return doubt.WasIgnored != like.WasIgnored })
 	if len(doubts) == 0 {
 		return ""
 	}
 
 	text := "\n\n" + explanation
 	for i, doubt := range doubts {
-		if i == maxListedDoubts && kind != Namesake {
+		if i == maxListedDoubts && doubt.Kind != Namesake {
 			return text + fmt.Sprintf("\n- and %d more", len(doubts)-i)
 		}
 		text += fmt.Sprintf("\n- %q", doubt.Path)
 		switch {
-		case kind == Staged && doubt.WasIgnored:
-			text += " (stays out whatever .gitignore says, because it or its folder existed and was ignored before the job)"
-		case kind == Namesake:
+		case doubt.Kind == Namesake:
 			text += fmt.Sprintf(" (%q has vanished)", doubt.Origin)
-		case kind == Uncovered && doubt.Origin != "" && doubt.Origin != doubt.Path:
-			text += fmt.Sprintf(" (was ignored as %q)", doubt.Origin)
+		case doubt.Origin != "" && !IsWithin(doubt.Path, SetOf([]string{doubt.Origin})):
+			text += fmt.Sprintf(" (it or its folder has moved here from %q)", doubt.Origin)
 		}
 	}
 	return text

@@ -30,16 +30,17 @@ func TestWhatAnAttemptIsTold(t *testing.T) {
 
 // Rules: WORK-8.18
 func TestEachFileIsListedUnderItsKindOfDoubt(t *testing.T) {
-	const staged, uncovered, namesake = "but they were staged", "and no longer does", "If it is source code, it may simply stay"
+	const staged, uncovered, namesake = "staged. They will not be committed while git ignores them", "and no longer does", "If it is source code, it may simply stay"
 	for _, c := range []struct {
 		doubt             Doubt
 		explanation, line string
 	}{
 		{Doubt{Path: "a.log", Kind: Staged}, staged, `- "a.log"`},
-		{Doubt{Path: ".env", Kind: Staged, WasIgnored: true}, staged, `- ".env" (stays out whatever .gitignore says, because it or its folder existed and was ignored before the job)`},
+		{Doubt{Path: ".env", Kind: Staged, WasIgnored: true}, "staged. They will not be committed, whatever you do", `- ".env"`},
 		{Doubt{Path: "a\nb", Kind: Uncovered, WasIgnored: true}, uncovered, `- "a\nb"`},
 		{Doubt{Path: ".env", Kind: Uncovered, Origin: ".env", WasIgnored: true}, uncovered, `- ".env"`},
-		{Doubt{Path: "certs/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "certs/a" (was ignored as "keys")`},
+		{Doubt{Path: "keys/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "keys/a"`},
+		{Doubt{Path: "certs/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "certs/a" (it or its folder has moved here from "keys")`},
 		{Doubt{Path: "src/a", Kind: Namesake, Origin: "draft/a"}, namesake, `- "src/a" ("draft/a" has vanished)`},
 	} {
 		paragraphs := strings.Split(Briefing{Doubts: []Doubt{c.doubt}}.String(), "\n\n")[3:]
@@ -55,7 +56,7 @@ func TestOnlyFilesThatStayOutAreCounted(t *testing.T) {
 	for kind, lastLine := range map[DoubtKind]string{Staged: "- and 2 more", Uncovered: "- and 2 more", Namesake: `- "51" ("" has vanished)`} {
 		var briefing Briefing
 		for i := range maxListedDoubts + 2 {
-			briefing.Doubts = append(briefing.Doubts, Doubt{Path: fmt.Sprint(i), Kind: kind})
+			briefing.Doubts = append(briefing.Doubts, Doubt{Path: fmt.Sprint(i), Kind: kind, WasIgnored: kind == Uncovered})
 		}
 		if text := briefing.String(); !strings.HasSuffix(text, lastLine) {
 			t.Errorf("kind %d: got %s", kind, text)

@@ -11,7 +11,7 @@ type Doubt struct {
 	Path       string
 	Kind       DoubtKind
 	Origin     string // the ignored path from which it has moved, or whose name it has; empty for none
-	WasIgnored bool   // when the job began, so that no answer brings it into git
+	WasIgnored bool   // when the job began or after an answer, so that no further answer brings it into git
 }
 
 // DoubtKind says why a file is in doubt. The zero value stands for a file that is not.
@@ -27,15 +27,17 @@ const (
 // doubtAbout decides which kind of doubt there is about a file. Only the one that rests on a name ends with an answer.
 func (b Baseline) doubtAbout(change Change) Doubt {
 	_, isSkipped := b.skipped[change.Path]
-	vanished := cmp.Or(change.NamesakeOf, b.namesakes[change.Path])
-	doubt := Doubt{Path: change.Path, Origin: change.MovedFrom, WasIgnored: change.MovedFrom != "" || IsWithin(change.Path, b.ignored)}
+	_, wasNamesake := b.namesakes[change.MovedFrom]
+	vanished := cmp.Or(b.namesakes[change.MovedFrom], b.namesakes[change.Path], change.NamesakeOf)
+	hasLeftIgnoredPath := change.MovedFrom != "" && !wasNamesake
+	doubt := Doubt{Path: change.Path, Origin: change.MovedFrom, WasIgnored: hasLeftIgnoredPath || IsWithin(change.Path, b.ignored)}
 	switch {
 	case change.IsUsers || isSkipped:
 	case change.IsIgnored:
 		doubt.Kind = Staged
 	case doubt.WasIgnored:
 		doubt.Kind = Uncovered
-	case change.IsNew() && vanished != "" && !b.answered[change.Path]:
+	case (change.IsNew() || wasNamesake) && vanished != "" && !b.answered[change.Path]:
 		doubt.Kind, doubt.Origin = Namesake, vanished
 	}
 	return doubt
@@ -66,6 +68,22 @@ func (b Baseline) Questions(doubts []Doubt) []Doubt {
 // Answered returns the baseline after an attempt that was asked about some files has run to its end.
 func (b Baseline) Answered(asked []Doubt) Baseline {
 	b.answered = SetOf(slices.AppendSeq(PathsIn(asked), maps.Keys(b.answered)))
+	return b
+}
+
+// Remembering returns the baseline after a look at the folder. A namesake stays one until the agent answers, and a file
+// that git ignores after the answer counts as ignored from the start, because a repair may revert .gitignore.
+func (b Baseline) Remembering(doubts []Doubt, ignoredNow map[string]bool) Baseline {
+	b.ignored, b.namesakes = maps.Clone(b.ignored), maps.Clone(b.namesakes)
+	for _, doubt := range OfKind(Namesake, doubts) {
+		b.namesakes[doubt.Path] = doubt.Origin
+	}
+	for name := range b.answered {
+		if IsWithin(name, ignoredNow) {
+			b.ignored[name] = true
+			delete(b.namesakes, name)
+		}
+	}
 	return b
 }
 

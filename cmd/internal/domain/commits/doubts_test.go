@@ -91,3 +91,30 @@ func TestWhoIsAskedAboutWhatAnUndoneJobHasLeft(t *testing.T) {
 	row("it had ignored the file", "asks [a], adds []", func(f *facts) { f.ignored = []string{"a"} })
 	row("another job begins", "asks [], adds []", func(f *facts) { f.nextJob = 2 })
 }
+
+// The runner sees the namesake "a", looks again after the next attempt, and at last finds some file that git shows.
+// Rules: WORK-8.7, WORK-8.18
+func TestWhatIsRememberedOfANamesake(t *testing.T) {
+	type facts struct {
+		isAnswered bool
+		ignored    []string
+		last       Change
+	}
+	row := table.Of(t, facts{last: Change{Path: "a"}}, func(f facts) DoubtKind {
+		baseline := firstBaseline().Remembering([]Doubt{{Path: "a", Kind: Namesake, Origin: "old/a"}}, nil)
+		if f.isAnswered {
+			baseline = baseline.Answered([]Doubt{{Path: "a"}})
+		}
+		return baseline.Remembering(nil, SetOf(f.ignored)).doubtAbout(f.last).Kind
+	})
+	moved := Change{Path: "b", MovedFrom: "a"}
+	ignore := func(f *facts) { f.isAnswered, f.ignored = true, []string{"a"} }
+
+	row("nobody has answered", Namesake, nil)
+	row("an attempt that crashed has ignored it", Namesake, func(f *facts) { f.ignored = []string{"a"} })
+	row("it has moved", Namesake, func(f *facts) { f.last = moved })
+	row("it has replaced a tracked file", Namesake, func(f *facts) { f.last = Change{Path: "b", MovedFrom: "a", Old: Entry{Object: "abc"}} })
+	row("the agent has left it so", 0, func(f *facts) { f.isAnswered = true })
+	row("the agent has ignored it", Uncovered, ignore)
+	row("the agent has ignored it, and it has moved", Uncovered, func(f *facts) { ignore(f); f.last = moved })
+}

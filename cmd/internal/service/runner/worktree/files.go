@@ -24,7 +24,7 @@ func (w *Worktree) digestsOf(names []string) map[string]string {
 	return digests
 }
 
-// knownFile is a file or a folder as a job has found it.
+// knownFile is a file or a folder as the runner has seen it.
 type knownFile struct {
 	name string
 	info fs.FileInfo
@@ -51,7 +51,11 @@ func identityOf(fullPath string) fs.FileInfo {
 }
 
 func (w *Worktree) identify(names []string) knownFiles {
-	files := knownFiles{byStamp: map[stamp][]knownFile{}, byBase: map[string][]knownFile{}}
+	return w.alsoIdentify(knownFiles{byStamp: map[stamp][]knownFile{}, byBase: map[string][]knownFile{}}, names...)
+}
+
+// alsoIdentify adds files as they are now. As with append, the result replaces the argument.
+func (w *Worktree) alsoIdentify(files knownFiles, names ...string) knownFiles {
 	for _, name := range names {
 		info := identityOf(w.pathOf(name))
 		if info == nil {
@@ -66,7 +70,7 @@ func (w *Worktree) identify(names []string) knownFiles {
 	return files
 }
 
-// originOf returns the name that a file or a folder had when the job began, or "" if it is not among the known ones.
+// originOf returns the name that a file or a folder had when it was first seen, or "" if it is not among the known ones.
 func (w *Worktree) originOf(name string, known knownFiles) string {
 	info := identityOf(w.pathOf(name))
 	if info == nil {
