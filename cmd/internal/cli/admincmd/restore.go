@@ -26,10 +26,10 @@ Positions, acks and leases revert to the backup, so items delivered since then
 are redelivered. Items published since then are only in the saved file. Ids are
 not reused: if the last ones are unknown, as on a new disk, they skip ahead.
 
-Outbox workspaces with waiting prompts are paused, because those prompts may
-have been sent since the backup. Review them with "tundish outbox list", then
-run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
-whether they arrived.`,
+Outbox workspaces are paused if a worker could still send their prompts, because
+those may have been sent or dismissed since the backup. Review them with
+"tundish outbox list", then run "tundish outbox unpark WORKSPACE". A route with
+a verifier first checks whether they arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
 		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {
