@@ -161,6 +161,9 @@ func TestSecondScheduleWithAKeyIsRefused(t *testing.T) {
 		equal(t, "the same key", domain.CodeOf(tryAgain("reports", "k")), domain.Invalid)
 		equal(t, "another queue", tryAgain("bills", "k"), nil)
 		equal(t, "another key", tryAgain("reports", "other"), nil)
+		ended, end := context.WithCancel(t.Context())
+		end()
+		equal(t, "the same key with an ended context", box.PublishEvery(ended, "reports", "k", onTheHour), nil)
 
 		time.AfterFunc(time.Minute, func() {
 			equal(t, "the key of the replacement", domain.CodeOf(tryAgain("reports", "k")), domain.Invalid)
