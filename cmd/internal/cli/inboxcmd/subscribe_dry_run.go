@@ -14,13 +14,13 @@ import (
 
 // rehearse prints what rules make of the newest items (ASK-5). Without rules, it uses those of the
 // subscription with the name, after the change.
-func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string, rules *inbox.Rules, change ruleflags.Change) error {
-	if rules == nil && name == "" {
+func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *subscriptionName, rules *inbox.Rules, change ruleflags.Change) error {
+	if rules == nil && wanted.name == "" {
 		return cli.Usage("add --queue QUEUE, or name a subscription", "--dry-run has no rules to try")
 	}
 	return env.WithService(ctx, service.Command, func(s *service.Service) error {
-		var err error
-		if f.recipe.renew {
+		name, err := wanted.freeName(ctx, s.Inbox)
+		if err == nil && f.recipe.renew {
 			rules, err = renewedRules(ctx, s.Inbox, name)
 		}
 		if err != nil {
@@ -40,6 +40,11 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string
 		done, err := s.Rehearse(ctx, name, *rules, replacesAll)
 		if err != nil {
 			return f.withExpressionFlag(err)
+		}
+		if replacesAll && f.as != "" {
+			if err := s.RehearseJoin(ctx, env.Advice(), name, f.as, *rules); err != nil {
+				return wanted.withRecipe(err)
+			}
 		}
 
 		_ = env.NoteAbsent(ctx) // the rehearsal has just reached the database
