@@ -2,19 +2,15 @@ package deliverexec
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
-	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/lib/workdir"
 )
 
@@ -24,46 +20,13 @@ type command struct {
 	folder workdir.Folder // the working folder when the command was parsed (OUT-15.25)
 }
 
-// parseCommand splits and checks a command, without using a shell. Quoting works only on Windows,
-// where the usual folders have spaces in their names.
+// parseCommand splits and checks a command, without using a shell.
 func parseCommand(text string) (command, error) {
-	words := win.SplitCommand(text, win.Is)
-	switch {
-	case len(words) == 0 || words[0] == "":
-		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("%q names no program", text), Remedy: "write a program after exec:",
-		}
-	case strings.ContainsRune(text, 0):
-		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("the command %q contains a NUL character", domain.Shorten(text)),
-			Remedy: "leave it out",
-		}
-	case win.Is && len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
-		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: "exec: splits the command at each space that is not between double quotes",
-			Remedy: `quote the whole path, as in exec:"C:\Program Files\send.exe" --now`,
-		}
-	case len(words) > 1 && (strings.ContainsAny(words[0][:1], "\"'") || slices.ContainsFunc(words, leavesQuoteOpen)):
-		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: "exec: splits the command at each space, even between quotation marks",
-			Remedy: "write the command into a script, and give its path",
-		}
-	}
-
-	// A program that gets "|" as an argument may exit with 0, although the prompt has gone nowhere (SURE-3.1).
-	if problem := shellsyntax.Problem(words); problem != "" {
-		return command{}, &domain.Error{
-			Code: domain.Invalid, Text: redact.Text(problem),
-			Remedy: "write the command into a script, and name that instead, as in exec:sh script.sh",
-		}
+	words, err := shellsyntax.Split(text)
+	if err != nil {
+		return command{}, err
 	}
 	return command{words, workdir.Current()}, nil
-}
-
-// leavesQuoteOpen reports whether a word begins with a quotation mark that it does not close.
-func leavesQuoteOpen(word string) bool {
-	beginsWithQuote := strings.HasPrefix(word, `"`) || strings.HasPrefix(word, "'")
-	return beginsWithQuote && strings.Count(word, word[:1]) == 1
 }
 
 // name returns the name of the program for errors, without its arguments.

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 )
 
 // CheckConfig checks the outbox's settings and the syntax of its routes, without building any
@@ -35,6 +37,23 @@ func CheckConfig(o config.Outbox) error {
 		}
 		if err := checkOrder(r); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// CheckCommands returns the error with which a worker would refuse a route's exec: command. It is no part of
+// [CheckConfig], because prompts must still be accepted (SURE-3.1).
+func CheckCommands(o config.Outbox) error {
+	for _, r := range o.Routes {
+		for _, part := range []struct{ key, text string }{{"deliver", r.Deliver}, {"verify", r.Verify}, {"ledger", r.Ledger}} {
+			command, isCommand := strings.CutPrefix(part.text, FormExec+":")
+			if !isCommand {
+				continue
+			}
+			if _, err := shellsyntax.Split(command); err != nil {
+				return r.Wrong(part.key, err.Error())
+			}
 		}
 	}
 	return nil

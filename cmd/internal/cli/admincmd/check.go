@@ -3,6 +3,7 @@
 package admincmd
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -29,7 +30,7 @@ fails without a database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			settings, path, err := env.Configuration()
 			if err == nil {
-				err = routes.CheckConfig(settings.Outbox)
+				err = cmp.Or(routes.CheckConfig(settings.Outbox), routes.CheckCommands(settings.Outbox))
 			}
 			if err != nil {
 				return err
