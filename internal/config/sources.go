@@ -78,8 +78,8 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 	return all, err
 }
 
-// findCutLine returns the number of the line in which an entry's unquoted text runs into a comment that has no
-// space after its #, as in "Merge #482". It returns 0 if there is none (SRC-1.4).
+// findCutLine returns the number of the line in which an entry's unquoted text runs into a comment that was
+// probably meant as text, as in "Merge #482". It returns 0 if there is none (SRC-1.4).
 func findCutLine(entry value, lines []string) int {
 	text := entry.child("text")
 	isUnquoted := text.node != nil && text.node.Style == 0
@@ -99,7 +99,8 @@ func findCutLine(entry value, lines []string) int {
 			break
 		}
 
-		if hasSuspectComment(line) {
+		isAboveText := text.node.Value != "" && number < text.node.Line
+		if hasNumberAsComment(line) || !isAboveText && hasWordAsComment(line) {
 			return number
 		}
 	}
@@ -118,18 +119,29 @@ func findCutLineInBraces(text value, lines []string) int {
 		if strings.ContainsAny(beforeComment, ",}") {
 			break
 		}
-		if hasSuspectComment(line) {
+		if hasNumberAsComment(line) || hasWordAsComment(line) {
 			return number
 		}
 	}
 	return 0
 }
 
-// hasSuspectComment reports whether a line has a comment with no space after its #.
-func hasSuspectComment(line string) bool {
-	_, comment, _ := strings.Cut(line, " #")
-	comment = strings.TrimLeft(comment, "#")
+// hasNumberAsComment reports whether a line has a comment that begins with a digit, as in "#482" or "# 482".
+func hasNumberAsComment(line string) bool {
+	comment := strings.TrimLeft(commentOf(line), " ")
+	return comment != "" && '0' <= comment[0] && comment[0] <= '9'
+}
+
+// hasWordAsComment reports whether a line has a comment with no space after its #, as in "#general".
+func hasWordAsComment(line string) bool {
+	comment := commentOf(line)
 	return comment != "" && comment[0] != ' '
+}
+
+// commentOf returns what follows the number signs that begin a line's comment.
+func commentOf(line string) string {
+	_, comment, _ := strings.Cut(line, " #")
+	return strings.TrimLeft(comment, "#")
 }
 
 // checkExpression checks that the text of v is empty, or can be compiled.

@@ -106,6 +106,13 @@ func TestARequestThatACommentCutsIsFound(t *testing.T) {
 		"#482 needs a review.":                                5,
 		"Merge the\n\n    pull request #482.":                 7,
 		"Merge\n    #482 if it passes.":                       6,
+		"Merge PR # 482 if green.":                            5,
+		"Tell #general about it.":                             5,
+		"#general has news.":                                  5,
+		"#482 needs\n    a review.":                           5,
+		"#the request\n    Fix it.":                           0,
+		"#the request\n    Tell #general.":                    6,
+		"'Merge it.' # 5 times a day":                         0,
 		"Merge it. # see #482":                                0,
 		"Merge it. ## later":                                  0,
 		"Merge it. #":                                         0,
@@ -135,6 +142,7 @@ func TestARequestThatACommentCutsIsFoundInBraces(t *testing.T) {
 	for text, line := range map[string]int{
 		"Merge #482 if it passes.\n  }":       2,
 		"Merge the\n  pull request #482\n  }": 3,
+		"Merge PR # 482 if green.\n  }":       2,
 		"Merge it., #soon\n  }":               0,
 		"Merge it. # see #482\n  } #soon":     0,
 	} {

@@ -8,6 +8,12 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/source"
 )
 
+// AllSourceFindings returns what status says about sources: their faults, and those that nothing starts.
+func (s *Service) AllSourceFindings() []Finding {
+	all, _ := s.Sessions.Sources.List() // SourceFindings reports the error
+	return append(SourceFindings(s.Sessions), StallFindings(all)...)
+}
+
 // SourceFindings returns the faults of sources, of which the user is notified (SRC-6.1). They quote nothing that a
 // command has printed, because a notification may leave the machine.
 func SourceFindings(sessions *session.Registry) (findings []Finding) {

@@ -28,7 +28,7 @@ const (
 const senderPrefix = "source:"
 
 // CutRemedy is the advice for a source that has a CutLine.
-const CutRemedy = "put the text in quotation marks, or a space after the # of a comment"
+const CutRemedy = "put the text in quotation marks, and any comment after them"
 
 // ExplainCut says why a source with a CutLine does not run.
 func ExplainCut(name string, line int) string {

@@ -77,15 +77,11 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 		printBinding(env, b)
 	}
 	noteBroken(env, bindings)
+	noteFindings(env, s.AllSourceFindings())
 
 	// Each step below prints the findings that it could read before it returns its error.
 	aboutBuilds, err := service.BuildFindings(ctx, s.Builds)
-	for _, finding := range aboutBuilds {
-		if finding.Remedy == "" {
-			env.Note("%s", finding.Text)
-		}
-	}
-	noteRemedies(env, aboutBuilds)
+	noteFindings(env, aboutBuilds)
 	if err != nil {
 		return err
 	}
@@ -99,6 +95,16 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	blockers, err := s.WakeFindings(ctx)
 	noteRemedies(env, blockers)
 	return err
+}
+
+// noteFindings prints a note for each finding, first for those without a Remedy.
+func noteFindings(env *cli.Env, findings []service.Finding) {
+	for _, finding := range findings {
+		if finding.Remedy == "" {
+			env.Note("%s", finding.Text)
+		}
+	}
+	noteRemedies(env, findings)
 }
 
 // noteRemedies prints a note for each finding whose Remedy is set. It skips findings that only
