@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/internal/config"
@@ -54,6 +55,7 @@ func pathsToRead(db Database, place settings.Place, binary string) []string {
 func reservedPaths(place settings.Place) []string {
 	configuration, _ := config.UnderHome("~/.config/tundish", home.Folder)
 	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, records.Root))
+	paths = append(paths, reconcile.CommonFolders(place.Home)...)
 	for _, h := range settings.All() {
 		paths = append(paths, h.Path(place.ForUser()), h.Path(place.ForProject()))
 	}

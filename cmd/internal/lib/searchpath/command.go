@@ -57,6 +57,15 @@ func Find(ctx context.Context, program string) (string, error) {
 	return filter.Find(program)
 }
 
+// FindWithoutStartFolders is [Find] for a process that belongs to no session.
+func FindWithoutStartFolders(ctx context.Context, program string) (string, error) {
+	choice, isChosen := ctx.Value(choiceKey{}).(Choice)
+	if !isChosen {
+		return exec.LookPath(program)
+	}
+	return choice.NewFilter().Find(program)
+}
+
 // Command is [exec.CommandContext] with the filter of the context, if that has one. The filter applies to a bare
 // name, and to the PATH of the program. A path is the user's own choice, and runs as it is.
 //

@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
@@ -12,7 +13,12 @@ import (
 // record. It spares a folder that holds the home folder or sourcesFile, because whoever writes there can already
 // edit the hooks or the sources (HOOK-9.2).
 func (r *Reconciler) PathFilter(sourcesFile string, startFolders ...string) *searchpath.Filter {
-	writable := []string{filepath.Dir(r.Database)}
+	var writable []string
+	databaseFolder := filepath.Dir(r.Database)
+	isDatabaseFolder := func(folder string) bool { return git.Resolve(folder) == databaseFolder }
+	if !slices.ContainsFunc(CommonFolders(r.Home), isDatabaseFolder) {
+		writable = append(writable, databaseFolder)
+	}
 	for _, s := range r.Living() {
 		writable = append(writable, s.Folder)
 	}
@@ -20,4 +26,11 @@ func (r *Reconciler) PathFilter(sourcesFile string, startFolders ...string) *sea
 		writable = append(writable, folder, git.Worktree(folder)) // the worktree may be the home folder
 	}
 	return searchpath.NewFilter(writable, r.Home, sourcesFile)
+}
+
+// CommonFolders returns the folders that all programs of a user share, among them Nix and version managers. init
+// never opens one to a sandbox, so a database in it gives agents no way to change a program (HOOK-9.2).
+func CommonFolders(home string) []string {
+	local := filepath.Join(home, ".local")
+	return []string{local, filepath.Join(local, "share"), filepath.Join(local, "state")}
 }
