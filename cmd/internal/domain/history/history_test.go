@@ -175,7 +175,21 @@ func TestOnlyScreensShowJSONAndTitles(t *testing.T) {
 	if got, want := entry.Sentence(), fmt.Sprintf(format, `"{\"ok\":false}"`, `"Add tests Do only this."`); got != want {
 		t.Errorf("a pipe gets\n%s, want\n%s", got, want)
 	}
-	if got, want := entry.ScreenSentence(), fmt.Sprintf(format, `{"ok":false}`, `"Add tests"`); got != want {
+	if got, want := entry.ScreenSentence(), fmt.Sprintf(format, `{"ok":false}`, "“Add tests”"); got != want {
 		t.Errorf("a screen gets\n%s, want\n%s", got, want)
+	}
+}
+
+// Rules: ASK-3.4
+func TestScreensNameADeadJob(t *testing.T) {
+	entry := Entry{
+		Event: Event{Kind: JobDied, Queue: "todo", Items: []int64{2}},
+		Mail:  []Mail{{ID: 2, Queue: "todo", Text: "Rename \"Sum\"\n\nDo only this.", Title: `Rename "Sum"`}},
+	}
+	if got, want := entry.ScreenSentence(), `job 2 of todo, “Rename "Sum"”, became a dead letter`; got != want {
+		t.Errorf("a screen gets\n%s, want\n%s", got, want)
+	}
+	if got, want := entry.Sentence(), "job 2 of todo became a dead letter"; got != want {
+		t.Errorf("a pipe gets\n%s, want\n%s", got, want)
 	}
 }

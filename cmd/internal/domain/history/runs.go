@@ -36,5 +36,9 @@ func (e Entry) runWords() string {
 	if len(e.Items) > 0 {
 		job = fmt.Sprint("job ", e.Items[0])
 	}
-	return job + " of " + quote.Name(e.Queue) + " became a dead letter" + e.quotedDetail()
+	job += " of " + quote.Name(e.Queue)
+	if len(e.Mail) > 0 && !e.Mail[0].IsGone() {
+		job += ", " + e.Mail[0].content() + ","
+	}
+	return job + " became a dead letter" + e.quotedDetail()
 }
