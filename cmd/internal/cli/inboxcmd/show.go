@@ -99,6 +99,9 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (e
 		return nil
 	case mail != "":
 		printMail(env, item.Item, mail)
+		if err := printAnswers(ctx, env, in, item.ID); err != nil {
+			return err
+		}
 	default:
 		printItem(env, item.Item)
 	}
@@ -127,6 +130,19 @@ func printMail(env *cli.Env, item inbox.Item, text string) {
 
 	env.Print("%s\n\n", env.Bold(domain.Escape(heading)))
 	printText(env, text)
+}
+
+// printAnswers prints the answers to a message (WEB-9.5).
+func printAnswers(ctx context.Context, env *cli.Env, in *app.Inbox, message int64) error {
+	answers, err := service.Answers(ctx, in, message)
+	if err != nil {
+		return err
+	}
+	for _, answer := range answers {
+		env.Print("\n")
+		printMail(env, answer, service.TextOf(answer))
+	}
+	return nil
 }
 
 func printText(env *cli.Env, text string) {
