@@ -3,7 +3,6 @@ package web
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -22,10 +21,10 @@ func TestMessagesStayUntilAnsweredOrDone(t *testing.T) {
 		t.Fatal(text)
 	}
 	status, to := r.post("reply", "item", fmt.Sprint(first), "text", "one\r\ntwo", "back", "/agent?name=planner", "once", "A")
-	if status != http.StatusSeeOther || to != "/agent?done=reply&name=planner" {
+	if status != http.StatusSeeOther || !strings.HasPrefix(to, "/agent?done=") || !strings.HasSuffix(to, "&name=planner") {
 		t.Errorf("%d %s", status, to)
 	}
-	if text := r.get(to); !strings.Contains(text, "one\ntwo") || !strings.Contains(text, "Your answer was sent.") {
+	if text := r.get(to); !strings.Contains(text, "one\ntwo") || !strings.Contains(text, "Your answer to #1 was sent to planner.") {
 		t.Error(text)
 	}
 	if text := r.get("/"); strings.Contains(text, "first question") || !strings.Contains(text, "second question") {
@@ -76,8 +75,8 @@ func TestFormSentTwiceWorksOnce(t *testing.T) {
 	if status, text := r.post("send", "to", "fixer", "text", "", "once", "A"); status != http.StatusBadRequest || !strings.Contains(text, "the message is empty") {
 		t.Errorf("%d\n%s", status, text)
 	}
-	for back, want := range map[string]string{"//evil.example/x": "/x?done=send", "https://evil.example/x": "/x?done=send", "javascript:x": "/?done=send", `/\evil.example`: "/%5Cevil.example?done=send"} {
-		if _, to := r.post("send", "to", "fixer", "text", "only this", "once", "A", "back", back); to != want {
+	for back, want := range map[string]string{"//evil.example/x": "/x?done=", "https://evil.example/x": "/x?done=", "javascript:x": "/?done=", `/\evil.example`: "/%5Cevil.example?done="} {
+		if _, to := r.post("send", "to", "fixer", "text", "only this", "once", "A", "back", back); !strings.HasPrefix(to, want) {
 			t.Errorf("%s leads to %s", back, to)
 		}
 	}
@@ -95,7 +94,7 @@ func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 	if text := r.get("/item?id=" + item); !strings.Contains(text, "leased to fixer in jobs") || !strings.Contains(text, "Give back") {
 		t.Fatal(text)
 	}
-	r.post("nack", "item", item, "as", "fixer", "subscription", "jobs")
+	r.click(r.click(r.get("/item?id="+item), "Give back"), "Give it back")
 	if text := r.get("/item?id=" + item); !strings.Contains(text, "dead in jobs after 1 attempt") {
 		t.Error(text)
 	}
@@ -107,7 +106,7 @@ func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 		t.Error(text)
 	}
 	r.pull("jobs", "fixer")
-	r.post("ack", "item", dead, "as", "fixer", "subscription", "jobs")
+	r.click(r.click(r.get("/item?id="+dead), "Ack"), "Mark it as done")
 	if text := r.get("/item?id=" + dead); !strings.Contains(text, "acked in jobs by") {
 		t.Error(text)
 	}
@@ -117,22 +116,17 @@ func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 // Rules: WEB-3.3
 func TestPageAsksBeforeRiskyActions(t *testing.T) {
 	r := newRig(t)
-	hidden := regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)">`)
-	for action, question := range map[string]string{"retry": "Nobody knows whether this prompt arrived", "dismiss": "deleted for good"} {
+	for action, c := range map[string]struct{ question, yes, notice string }{
+		"retry":   {"Nobody knows whether this prompt arrived", "Send it again", "waits to be sent again"},
+		"dismiss": {"deleted for good", "Delete it", "was deleted"},
+	} {
 		r.stopped("web", "ses-"+action, "run "+action)
 		id := r.prompts[len(r.prompts)-1]
-		status, text := r.post(action, "workspace", "web", "session", "ses-"+action, "id", id, "once", "A"+action)
-		if status != http.StatusOK || !strings.Contains(text, question) || !strings.Contains(r.get("/outbox"), "run "+action) {
-			t.Fatalf("%d\n%s", status, text)
-		}
-		inOrder(t, text, "The prompt for ses-"+action+" in web: “run "+action+"”", question)
-		var fields []string
-		for _, field := range hidden.FindAllStringSubmatch(text, -1) {
-			fields = append(fields, field[1], field[2])
-		}
-		if status, text := r.post(action, fields...); status != http.StatusSeeOther {
-			t.Errorf("%d\n%s", status, text)
-		}
+		subject := "The prompt " + id[len(id)-8:] + " for ses-" + action + " in web"
+		question := r.press(action, "workspace", "web", "session", "ses-"+action, "id", id)
+		inOrder(t, question, subject, "run "+action)
+		inOrder(t, question+r.get("/outbox"), c.question, "Prompt in error", "run "+action)
+		inOrder(t, r.click(question, c.yes), subject+" "+c.notice)
 	}
 	text := r.get("/outbox")
 	if strings.Contains(text, "run dismiss") || !strings.Contains(text, "Waiting <small>1") {
@@ -159,24 +153,18 @@ func TestNoticeSaysWhatHasBecomeOfAJob(t *testing.T) {
 	job, err := r.inbox.Publish(r.Context(), app.Message{Queue: "jobs", Payload: []byte("1"), Expires: inbox.When{At: noon + 3600}})
 	r.must(err)
 
-	press := func(action, want string) {
-		t.Helper()
-		_, to := r.post(action, "item", toString(job.ID), "as", "fixer", "subscription", "jobs")
-		if text := r.get(to); !strings.Contains(text, want) {
-			t.Errorf("after %s, %s lacks %q", action, to, want)
-		}
-	}
+	fields := []string{"item", toString(job.ID), "as", "fixer", "subscription", "jobs"}
 	failTwice := func() {
 		t.Helper()
-		r.pull("jobs", "fixer")
-		press("nack", "Somebody else can have it now.")
-		r.pull("jobs", "fixer")
-		press("nack", "That was its last attempt")
+		for _, want := range []string{"was given back.</p></div>", "attempt 2 was its last"} {
+			r.pull("jobs", "fixer")
+			inOrder(t, r.click(r.press("nack", fields...), "Give it back"), want)
+		}
 	}
 
 	failTwice()
-	press("unpark", "The next pull delivers it again.")
+	inOrder(t, r.press("unpark", fields...), "Job 1 of jobs, “1”, waits for a worker again.")
 	failTwice()
 	r.clock.at.Add(3600)
-	press("unpark", "It has expired, so no pull delivers it.")
+	inOrder(t, r.press("unpark", fields...), "is no longer a dead letter.", "has expired, so no pull delivers it")
 }

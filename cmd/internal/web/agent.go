@@ -7,12 +7,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -67,7 +67,7 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 		return err
 	}
 
-	if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != s.Person {
+	if p.canWriteTo(name) {
 		if data.Field, err = s.fieldFor(r, *p, data); err != nil {
 			return err
 		}
@@ -106,13 +106,14 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 // readThread reads the agent's messages with the person. If there are none, it reads those with
 // everybody (WEB-9).
 func (s *server) readThread(r *http.Request, d *agentData) (err error) {
+	from := queryInt(r, "from")
 	if !d.All {
-		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageMessages})
+		d.Thread, err = s.readConversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before}, from)
 		isEmpty := err == nil && len(d.Letters) == 0 && d.Older == 0
 		d.All = isEmpty && r.FormValue("with") == ""
 	}
 	if d.All {
-		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before, Limit: pageMessages})
+		d.Thread, err = s.readConversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before}, from)
 	}
 	for i, l := range d.Letters {
 		d.Letters[i].Blocks = slices.ContainsFunc(d.Waits, func(q app.Letter) bool { return q.ID == l.ID })
@@ -121,6 +122,34 @@ func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 		return err
 	}
 	return s.addNews(r.Context(), d)
+}
+
+// maxThreadPages limits how far a conversation reaches back on one page.
+const maxThreadPages = 100
+
+// readConversation reads one page of a conversation. Unless from is 0, it adds the older messages back to that
+// item, so that a live update covers all that the user has loaded (WEB-9.6).
+func (s *server) readConversation(ctx context.Context, request app.Conversation, from int64) (app.Thread, error) {
+	request.Limit = pageMessages
+	thread, err := s.Inbox.Conversation(ctx, request)
+	if err != nil {
+		return app.Thread{}, err
+	}
+
+	for pages := 1; from != 0 && thread.Older > from && pages < maxThreadPages; pages++ {
+		request.Before = thread.Older
+		older, err := s.Inbox.Conversation(ctx, request)
+		if err != nil {
+			return app.Thread{}, err
+		}
+
+		wanted := slices.DeleteFunc(slices.Clone(older.Letters), func(l app.Letter) bool { return l.ID < from })
+		thread = app.Thread{Letters: append(wanted, thread.Letters...), Older: older.Older}
+		if len(wanted) < len(older.Letters) {
+			thread.Older = from
+		}
+	}
+	return thread, nil
 }
 
 // addNews adds the poller's items about the agent's branches, such as failed builds, to the
@@ -191,33 +220,37 @@ func (d *agentData) openQuestion(person string) (question app.Letter) {
 	return question
 }
 
-// fieldFor returns the text field below a conversation. The field replies to the message whose id
-// is in the URL parameter "re", or else to the result of openQuestion. With re=0, or if there is
-// nothing to answer, it sends a new message (WEB-9).
-func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, err error) {
-	var question app.Letter
-	if r.FormValue("re") != "0" {
-		question = agent.openQuestion(s.Person)
-	}
-	if id := queryInt(r, "re"); id > 0 {
-		var chosen app.Letter
-		if chosen, err = s.readMessage(r.Context(), id); chosen.From == agent.Name {
-			question = chosen
-		}
+// fieldFor returns the text field below a conversation (WEB-9.2).
+func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, error) {
+	question, err := s.messageToAnswer(r, agent)
+	if err != nil {
+		return nil, err
 	}
 	if question.ID == 0 {
-		return p.writeTo(agent.Name), err
+		return p.writeTo(agent.Name), nil
 	}
 	answer := p.Answer(question)
 	answer.About = service.Gist(question.Text)
-	return &answer, err
+	return &answer, nil
 }
 
-// readMessage returns a message, or the zero Letter if the item is gone or is not a message.
-func (s *server) readMessage(ctx context.Context, id int64) (app.Letter, error) {
-	item, err := s.Inbox.Item(ctx, id)
-	if domain.CodeOf(err) == domain.NotFound {
-		err = nil
+// messageToAnswer returns the message that the field answers, or the zero Letter for a new message. That is the one in
+// the URL parameter "re", or else the first open one in the parameters "draft", or else the result of openQuestion.
+// In both parameters, 0 stands for a new message.
+func (s *server) messageToAnswer(r *http.Request, agent *agentData) (app.Letter, error) {
+	chosen := r.Form["re"]
+	for i, id := range slices.Concat(chosen, r.Form["draft"]) {
+		if id == "0" {
+			return app.Letter{}, nil
+		}
+		number, _ := strconv.ParseInt(id, 10, 64) // there is no item 0
+		l, err := s.readMessage(r.Context(), number)
+		if err != nil {
+			return app.Letter{}, err
+		}
+		if isChosen := i < len(chosen); l.From == agent.Name && (isChosen || !isClosed(l)) {
+			return l, nil
+		}
 	}
-	return messageOf(item.Item), err
+	return agent.openQuestion(s.Person), nil
 }

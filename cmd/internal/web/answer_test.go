@@ -16,7 +16,7 @@ import (
 // drafts waits until the fields with a text are these, as "item=text".
 func (b *browser) drafts(want string) {
 	b.Helper()
-	b.until(fmt.Sprintf(`[...document.querySelectorAll('textarea')].filter(f => f.value && f.checkVisibility()).
+	b.Until(fmt.Sprintf(`[...document.querySelectorAll('textarea')].filter(f => f.value && f.checkVisibility()).
 		map(f => new FormData(f.form).get('item') + '=' + f.value).join() === %q`, want))
 }
 
@@ -25,7 +25,7 @@ func (b *browser) point(selector string) (x, y float64) {
 	b.Helper()
 	at := run(b, chromedp.Evaluate[[]float64](fmt.Sprintf("(r => [r.x + r.width/2, r.y + r.height/2])(document.querySelector(%q).getBoundingClientRect())", selector)))
 	run(b, chromedp.MouseEvent("mouseMoved", at[0], at[1]))
-	b.until(fmt.Sprintf("document.querySelector(%q).matches(':hover')", selector))
+	b.Until(fmt.Sprintf("document.querySelector(%q).matches(':hover')", selector))
 	return at[0], at[1]
 }
 
@@ -39,37 +39,37 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 	run(b, chromedp.Click("#letter-1 summary"))
 	run(b, chromedp.SendKeys("#letter-1 textarea", "Yes"))
 	run(b, chromedp.Click("#letter-1 .who"))
-	b.see("h1", "release")
+	b.See("h1", "release")
 	b.drafts("1=Yes")
 
 	other, urgent := r.question("fixer", "ann", "May I drop the users?"), r.question("release", "ann", "May I force it?")
-	b.see("#thread", "May I force it?")
+	b.See("#thread", "May I force it?")
 	b.drafts("1=Yes")
 	run(b, chromedp.Reload())
 	b.drafts("1=Yes")
-	b.see(".write", "Answers #1: May I tag it?")
-	b.script("history.back()")
-	b.see("#needs", "May I drop the users?")
+	b.See(".write", "Answers #1: May I tag it?")
+	b.Script("history.back()")
+	b.See("#needs", "May I drop the users?")
 	b.drafts("1=Yes")
 	run(b, chromedp.Click("#letter-2 .do button"))
-	b.see(".notice", "Done with #2")
+	b.SeeNotice("Done with #2")
 	b.drafts("1=Yes")
 
 	b.visit("/agent?name=release")
 	b.drafts("1=Yes")
 	run(b, chromedp.Click("#letter-3 [data-re]"))
-	b.see(".write", "Answers #3")
+	b.See(".write", "Answers #3")
 	b.drafts("")
 	run(b, chromedp.SendKeys("textarea", "No"))
-	b.script("window.working = fetch; fetch = (to, options) => working(to, options).then(() => Promise.reject())") // the answer is lost
+	b.Script("window.working = fetch; fetch = (to, options) => working(to, options).then(() => Promise.reject())") // the answer is lost
 	run(b, chromedp.Click(".write button"))
-	b.see(".notice", "does not answer")
+	b.SeeNotice("does not answer")
 	run(b, chromedp.Reload())
 	b.drafts("3=No")
 	run(b, chromedp.Click(".write button"))
-	b.see(".notice", "Your answer was sent.")
+	b.SeeNotice("Your answer to #3 was sent to release.")
 	b.drafts("1=Yes")
-	b.until("document.querySelectorAll('.mine').length === 1")
+	b.Until("document.querySelectorAll('.mine').length === 1")
 	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No,"+declinedAnswer {
 		t.Errorf("the agents have got %q", got)
 	}
@@ -86,13 +86,13 @@ func TestDoneHitsItsRowWhileMailArrives(t *testing.T) {
 	x, y := b.point("#letter-1 .do button")
 	r.reply(above, "yes")
 	r.question("fixer", "ann", "May I drop the users?")
-	b.see("#needs", "May I drop the users?")
+	b.See("#needs", "May I drop the users?")
 	run(b, chromedp.MouseClickXY(x, y))
-	b.see(".notice", "Done with #1 from docs: “The guide is merged”")
-	b.until(fmt.Sprintf("document.title.startsWith('(1)') && document.elementFromPoint(%f, %f).matches('#letter-1.gone')", x, y))
+	b.SeeNotice("Done with #1 from docs: “The guide is merged”")
+	b.Until(fmt.Sprintf("document.title.startsWith('(1)') && document.elementFromPoint(%f, %f).matches('#letter-1.gone')", x, y))
 	run(b, chromedp.MouseClickXY(b.point(".notice button")))
-	b.until("[...document.querySelectorAll('.letter')].map(l => l.id).join() === 'letter-4,letter-1' && document.title.startsWith('(2)')")
-	b.see("#letter-1", "The guide is merged")
+	b.Until("[...document.querySelectorAll('.letter')].map(l => l.id).join() === 'letter-4,letter-1' && document.title.startsWith('(2)')")
+	b.See("#letter-1", "The guide is merged")
 }
 
 // Rules: WEB-9.1, WEB-9.3
@@ -105,22 +105,22 @@ func TestChatFollowsNewMessagesOnlyAtItsEnd(t *testing.T) {
 	b := r.open()
 	b.screen(1280, "light")
 	b.visit("/agent?name=fixer")
-	b.script("window.box = selector => document.querySelector(selector).getBoundingClientRect()")
+	b.Script("window.box = selector => document.querySelector(selector).getBoundingClientRect()")
 	const atEnd = "Math.abs(box('.write').top - box('article:last-of-type').bottom) < 40 && box('.write').bottom <= innerHeight"
-	b.until(atEnd + " && box('#letter-25').height < 300")
+	b.Until(atEnd + " && box('#letter-25').height < 300")
 	r.send("fixer", "ann", "one more")
-	b.see("#thread", "one more")
-	b.until(atEnd)
+	b.See("#thread", "one more")
+	b.Until(atEnd)
 
-	b.script("document.getElementById('older').scrollIntoView({block: 'nearest'}); window.was = box('#letter-6').top")
+	b.Script("document.getElementById('older').scrollIntoView({block: 'nearest'}); window.was = box('#letter-6').top")
 	const still = "Math.abs(box('#letter-6').top - was) < 2 && document.querySelectorAll('article').length === "
 	run(b, chromedp.MouseClickXY(b.point("#older")))
-	b.until(still + "26")
+	b.Until(still + "26")
 	run(b, chromedp.MouseClickXY(b.point("#letter-6 summary")))
 	r.send("fixer", "ann", "and another")
-	b.until(still + "27 && box('#letter-6').height > 900 && !document.getElementById('older')")
+	b.Until(still + "27 && box('#letter-6').height > 900 && !document.getElementById('older')")
 	run(b, chromedp.Click("#letter-2 .do button"))
-	b.until("document.title.startsWith('(26)') && !document.querySelector('#letter-2 .unread').checkVisibility()")
+	b.Until("document.title.startsWith('(26)') && !document.querySelector('#letter-2 .unread')")
 }
 
 // Ten tabs share one stream. It calls the person from a hidden tab, once, and another tab takes
@@ -140,18 +140,18 @@ func TestTabsShareOneStreamAndNotifyOnce(t *testing.T) {
 		}
 		return err
 	}))
-	b.until("Object.keys(localStorage).some(key => key.endsWith('told'))")
+	b.Until("Object.keys(localStorage).some(key => key.endsWith('told'))")
 	run(b, chromedp.Click("#notify"))
-	b.until("document.getElementById('notify').ariaPressed === 'true'")
-	b.script("window.tabs = [window, ...Array.from({length: 9}, () => open('/'))]; open('about:blank'); 0")
-	b.until("tabs.every(tab => !tab.document.getElementById('live').hidden && tab.document.hidden)")
-	b.script(`window.notes = []; for (const tab of tabs) tab.Notification = class extends tab.Notification {
+	b.Until("document.getElementById('notify').ariaPressed === 'true'")
+	b.Script("window.tabs = [window, ...Array.from({length: 9}, () => open('/'))]; open('about:blank'); 0")
+	b.Until("tabs.every(tab => !tab.document.getElementById('live').hidden && tab.document.hidden)")
+	b.Script(`window.notes = []; for (const tab of tabs) tab.Notification = class extends tab.Notification {
 		constructor(...all) { super(...all); notes.push(this.title + ': ' + this.body) } }; 0`)
 	r.question("fixer", "ann", "May I merge?")
-	b.until("tabs.every(tab => tab.document.title.startsWith('(2) ')) && notes.join() === 'fixer waits for your answer: May I merge?'")
-	b.script("dispatchEvent(new Event('pagehide'))")
+	b.Until("tabs.every(tab => tab.document.title.startsWith('(2) ')) && notes.join() === 'fixer waits for your answer: May I merge?'")
+	b.Script("dispatchEvent(new Event('pagehide'))")
 	r.send("docs", "ann", "news")
-	b.until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
+	b.Until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
 	r.mute()
-	b.until("tabs.every(tab => tab.document.title.startsWith('(4) ')) && notes.length === 3 && notes[2].startsWith('An agent needs you: main of me/app')")
+	b.Until("tabs.every(tab => tab.document.title.startsWith('(4) ')) && notes.length === 3 && notes[2].startsWith('An agent needs you: main of me/app')")
 }

@@ -35,7 +35,7 @@ type historyDay struct {
 
 func (s *server) fillHistory(r *http.Request, p *page) error {
 	query := service.HistoryQuery{Agent: r.FormValue("name"), Limit: pageEvents}
-	p.Title, p.NavEntry = "History", "agents"
+	p.Title, p.NavEntry = "History", "history"
 	if query.Agent != "" {
 		if err := inbox.CheckSubscriber(query.Agent); err != nil {
 			return err

@@ -2,14 +2,10 @@ package web
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
@@ -88,35 +84,4 @@ func (q queueRow) Workers(subscription string) (names []string) {
 // canCancel reports whether an item with these deliveries is an unfinished job.
 func canCancel(deliveries []tracking.Delivery) bool {
 	return slices.ContainsFunc(deliveries, func(d tracking.Delivery) bool { return d.IsJob && progress.IsUnfinished(d.State) })
-}
-
-// cancel removes a job. It always asks first, because a click is easily misplaced (JOB-7.4).
-func (s *server) cancel(ctx context.Context, f form) error {
-	if f.item < 1 {
-		return &domain.Error{Code: domain.Invalid, Text: "the form names no job"}
-	}
-
-	consent := service.NoConsent
-	if f.Get("sure") != "" {
-		consent = service.FullConsent
-	}
-	_, err := service.CancelJobs(ctx, s.Inbox, []int64{f.item}, consent)
-	unconfirmed, mustAsk := errors.AsType[*service.UnconfirmedError](err)
-	if !mustAsk {
-		return err
-	}
-
-	job := unconfirmed.Jobs[0]
-	var question strings.Builder
-	fmt.Fprintf(&question, "Job %d of %s, “%s”, will be deleted for good.", job.Number, job.Item.Queue, service.JobLine(job.Item))
-	job.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
-	for _, note := range append(job.Doubts(), service.CancelNotes(job)...) {
-		question.WriteString(" Note that " + note + ".")
-	}
-	return confirmation{domain.Escape(question.String()), "Cancel the job", "sure"}
-}
-
-// setPaused returns the action that pauses or resumes a subscription (SUB-9.7).
-func (s *server) setPaused(paused bool) func(context.Context, form) error {
-	return func(ctx context.Context, f form) error { return s.Inbox.SetPaused(ctx, f.Get("subscription"), paused) }
 }

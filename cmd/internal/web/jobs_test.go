@@ -2,7 +2,6 @@ package web
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -63,11 +62,9 @@ func TestButtonCancelsAJobAfterAQuestion(t *testing.T) {
 			t.Errorf("%s has %d buttons", path, got)
 		}
 	}
-	if status, text := r.post("cancel", "item", "2"); status != http.StatusOK || !strings.Contains(text, "worker has begun job 2") {
-		t.Errorf("%d %s", status, text)
-	}
-	_, to := r.post("cancel", "item", "2", "sure", "yes", "back", "/queue?name=todo")
-	if page := r.get(to); !strings.Contains(page, "The job was cancelled.") || strings.Contains(page, `id="item-2"`) || !strings.Contains(page, ">0 running<") {
+	question := r.press("cancel", "item", "2", "back", "/queue?name=todo")
+	inOrder(t, question, "worker has begun job 2")
+	if page := r.click(question, "Cancel the job"); !strings.Contains(page, "was cancelled.") || strings.Contains(page, `id="item-2"`) || !strings.Contains(page, ">0 running<") {
 		t.Error(page)
 	}
 }
@@ -79,9 +76,7 @@ func TestButtonCancelsAJobBeforeItsQueueHasASubscription(t *testing.T) {
 	if !strings.Contains(r.get("/item?id=1"), "/do/cancel") {
 		t.Error("there is no button")
 	}
-	if status, _ := r.post("cancel", "item", "1", "sure", "yes"); status != http.StatusSeeOther {
-		t.Errorf("the status is %d", status)
-	}
+	inOrder(t, r.click(r.press("cancel", "item", "1"), "Cancel the job"), "was cancelled.")
 }
 
 // Rules: ASK-3.4
@@ -92,13 +87,15 @@ func TestPagesShowATaskByItsTitle(t *testing.T) {
 	r.subscribe("night", "worker", rules)
 	key := tasks.Key{Title: strings.Repeat("a", 16), Occurrence: 1}.String()
 	r.publish("todo", key, `"Add tests\n\nThis task is from the checklist."`)
-	_, question := r.post("cancel", "item", "1")
+	question := r.press("cancel", "item", "1")
 	r.pull("night", "worker")
-	r.post("nack", "item", "1", "as", "worker", "subscription", "night")
+	r.fail(1, "")
 
 	for name, page := range map[string]string{"the queue": r.get("/queue?name=todo"), "the dead letters": r.get("/"), "the question": question} {
 		if !strings.Contains(page, "Add tests") || strings.Contains(page, "checklist") || strings.Contains(page, key) {
 			t.Errorf("%s shows more or less than the title:\n%s", name, page)
 		}
 	}
+	inOrder(t, r.get("/item?id=1"), "<title>", "#1 Add tests", "<h1>Add tests</h1>")
+	lacks(t, r.get("/item?id=1")+r.get("/queue?name=todo"), key, ">Key<")
 }

@@ -14,9 +14,8 @@ const homeWordsBytes = 280
 // stopWordsBytes is how much of them the entry of a plain stop repeats.
 const stopWordsBytes = 100
 
-// addLastWords gives each resting agent its last words, and a field for the answer if mail can bring that.
+// addLastWords gives each resting agent its last words, and each agent one field for a message.
 func addLastWords(groups []repository, state *snapshot, p *page) {
-	takesMail := func(s sessionRow) bool { return s.State != session.Closed && (s.Dialog == "" || s.SubagentAsks) }
 	for _, group := range groups {
 		for i := range group.Agents {
 			agent := &group.Agents[i]
@@ -26,23 +25,33 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 			for _, text := range state.LastWords[agent.Name].Earlier {
 				agent.Said.Earlier = append(agent.Said.Earlier, humanize.Ending(text, homeWordsBytes))
 			}
-			if agent.Said.Text != "" && !p.ReadOnly && slices.ContainsFunc(agent.Sessions, takesMail) {
+			if !agent.isRepeat && !p.ReadOnly && p.canWriteTo(agent.Name) {
 				agent.Answer = p.writeTo(agent.Name)
 			}
 		}
 	}
 }
 
+// InvitesAnswer reports whether the agent has said something that mail can answer. Otherwise only a key or a draft
+// opens its field.
+func (a agentRow) InvitesAnswer() bool {
+	takesMail := func(s sessionRow) bool { return s.State != session.Closed && (s.Dialog == "" || s.SubagentAsks) }
+	return a.Said.Text != "" && slices.ContainsFunc(a.Sessions, takesMail)
+}
+
 // stopRow is a plain stop, with the end of what its agent has said.
 type stopRow struct {
-	Agent, Text, Said string
-	Toggle            button // sets it aside, or lists it again
+	ID, Agent, Text, Said string
+	Toggle                button // sets it aside, or lists it again
 }
 
 func stopRows(stops []service.Finding, state *snapshot, toggle button) (rows []stopRow) {
 	for _, stop := range stops {
 		toggle.Fields = []string{"entry", stop.Work.EntryID}
-		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].ForUser(), stopWordsBytes), toggle})
+		rows = append(rows, stopRow{
+			ID: rowID(toggle.Action, stop.Work.EntryID), Agent: stop.Agent, Text: stop.Text, Toggle: toggle,
+			Said: humanize.Ending(state.LastWords[stop.Agent].ForUser(), stopWordsBytes),
+		})
 	}
 	return rows
 }

@@ -25,15 +25,15 @@ func TestLiveUpdatesKeepWhatThePersonIsDoing(t *testing.T) {
 	run(b, chromedp.SendKeys(".letter textarea", "half an ans"))
 	run(b, chromedp.Evaluate[chromedp.Void]("window.before = document.activeElement; scrollTo(0, 200)"))
 	r.send("reviewer", "ann", "a new question")
-	b.until("document.getElementById('needs').innerText.includes('a new question')")
+	b.Until("document.getElementById('needs').innerText.includes('a new question')")
 	kept := run(b, chromedp.Evaluate[string](`[before === document.activeElement, before.isConnected, before.value, before.closest('details').open, scrollY > 0].join()`))
 	if kept != "true,true,half an ans,true,true" {
 		t.Error(kept)
 	}
 	run(b, chromedp.SendKeys(":focus", "wer"))
 	run(b, chromedp.Click(".letter details[open] button"))
-	b.until("document.querySelector('.notice')")
-	b.until("!document.getElementById('needs').innerText.includes('Which one?')")
+	b.SeeNotice("was sent")
+	b.Until("!document.getElementById('needs').innerText.includes('Which one?')")
 	letters, err := r.inbox.Letters(t.Context(), "fixer", "ann")
 	r.must(err)
 	if last := letters[len(letters)-1]; last.Text != "half an answer" || last.From != "ann" {
@@ -48,19 +48,19 @@ func TestLiveUpdatesCanPauseAndEndWithTheServer(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()
-	b.until("!document.getElementById('live').hidden")
+	b.Until("!document.getElementById('live').hidden")
 	run(b, chromedp.Click("#live"))
-	b.until("document.getElementById('live').textContent === 'paused'")
+	b.Until("document.getElementById('live').textContent === 'paused'")
 	r.send("reviewer", "ann", "while it pauses")
 	run(b, chromedp.Click("#live"))
-	b.until("document.body.innerText.includes('while it pauses')")
+	b.Until("document.body.innerText.includes('while it pauses')")
 	run(b, chromedp.Evaluate[chromedp.Void]("document.body.dataset.version = '0.9'"))
 	r.send("reviewer", "ann", "after the upgrade")
-	b.until("document.getElementById('live').textContent === 'live: off, reload'")
+	b.Until("document.getElementById('live').textContent === 'live: off, reload'")
 	run(b, chromedp.Click("#live"))
-	b.until("document.body.innerText.includes('after the upgrade')")
+	b.Until("document.body.innerText.includes('after the upgrade')")
 	r.stop()
-	b.until("document.getElementById('live').textContent === 'live: no answer'")
+	b.Until("document.getElementById('live').textContent === 'live: no answer'")
 }
 
 // A dead letter is delivered again with one click. What the page says of it stays when the page
@@ -70,14 +70,15 @@ func TestDeadLetterIsDeliveredAgainWithOneClick(t *testing.T) {
 	short.Skip(t)
 	r := newRig(t)
 	r.village()
+	r.post("pause", "subscription", "jobs") // a notice with a warning does not go away by itself
 	b := r.open()
 	run(b, chromedp.Click(`form[action="/do/unpark"] button`))
-	const told = "document.querySelectorAll('.notice').length === 1 && document.querySelector('.notice').innerText === 'The next pull delivers it again.'"
-	b.until(told + " && !document.body.innerText.includes('Dead letter')")
-	b.until("location.pathname + location.search === '/'") // so that a reload does not say it again
+	b.SeeNotice("waits for a worker again.")
+	b.Until("!document.getElementById('needs').innerText.includes('Dead letter')")
+	b.Until("location.pathname + location.search === '/'") // so that a reload does not say it again
 	r.send("reviewer", "ann", "a new question")
-	b.until("document.body.innerText.includes('a new question')")
-	b.until(told)
+	b.Until("document.body.innerText.includes('a new question')")
+	b.Until("document.querySelector('.notice').innerText.includes('paused')")
 }
 
 // The whole page works with keys.
@@ -101,23 +102,23 @@ func TestWholePageWorksWithKeys(t *testing.T) {
 	press("k")
 	focus("fixer")
 	press("j")
-	b.shortcut("a")
+	b.Shortcut("a")
 	focus("Your answer to planner")
 	press("Yes, j and k.")
 	press(kb.Tab)
 	press(kb.Enter)
-	b.until("document.querySelector('.notice') && !document.getElementById('live').hidden") // the script of this page runs
+	b.SeeNotice("was sent")
 	press("?")
-	b.until("document.getElementById('keys').open")
+	b.Until("document.getElementById('keys').open")
 	press(kb.Escape)
-	b.until("!document.getElementById('keys').open")
-	b.shortcut("/")
+	b.Until("!document.getElementById('keys').open")
+	b.Shortcut("/")
 	focus("find")
 	press("lint" + kb.Enter)
-	b.until("location.pathname === '/queue' && document.body.innerText.includes('2 items') && !document.getElementById('live').hidden")
+	b.Until("location.pathname === '/queue' && document.body.innerText.includes('2 items') && !document.getElementById('live').hidden")
 	press("j")
 	press(kb.Enter)
-	b.until("location.pathname === '/item'")
+	b.Until("location.pathname === '/item'")
 }
 
 // Pages fit a phone, follow the system's colours, and pass the rules of axe-core, if AXE
@@ -137,12 +138,15 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	} else if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{"/?done=ack&item=45", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody"} {
+	r.unverifiable("web", "ses_2", report(1))
+	_, done := r.post("ack", "item", "45", "as", "ann", "subscription", "mail:ann")
+	_, question := r.post("dismiss", "workspace", "web", "session", "ses_2", "id", r.prompts[1])
+	for _, path := range []string{done, question, "/queue?name=jobs&dead=jobs", "/queue?name=jobs&find=%2340", "/item?id=41", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody"} {
 		grounds := map[string]bool{}
 		for _, scheme := range []string{"light", "dark"} {
 			b.screen(380, scheme)
 			run(b, chromedp.Navigate(r.url+path))
-			b.until("document.readyState === 'complete'")
+			b.Until("document.readyState === 'complete'")
 			if wide := run(b, chromedp.Evaluate[int]("document.documentElement.scrollWidth")); wide > 380 {
 				t.Errorf("%s is %d pixels wide", path, wide)
 			}
@@ -172,14 +176,14 @@ func TestPageCannotBeFramed(t *testing.T) {
 	short.Skip(t)
 	r := newRig(t)
 	b := r.open()
-	b.until("!document.getElementById('live').hidden")
+	b.Until("!document.getElementById('live').hidden")
 	r.asked.Store(&[]string{})
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprintf(w, `<!doctype html><iframe src="%s/item?id=1" onload="document.title = 'over'"></iframe>`, r.url)
 	}))
 	defer other.Close()
 	run(b, chromedp.Navigate(other.URL))
-	b.until("document.title === 'over'")
+	b.Until("document.title === 'over'")
 	asked := strings.Join(*r.asked.Load(), " ")
 	if !strings.Contains(asked, "/item") || strings.Contains(asked, "/style.css") {
 		t.Errorf("the frame has asked for %s", asked)

@@ -23,6 +23,16 @@ func inOrder(t *testing.T, text string, parts ...string) {
 	}
 }
 
+// lacks checks that a text has none of these parts.
+func lacks(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if strings.Contains(text, part) {
+			t.Fatalf("%q is in\n%s", part, text)
+		}
+	}
+}
+
 // answerTo returns what the command that has asked would print.
 func (r *rig) answerTo(question app.Sent) string {
 	r.Helper()
@@ -42,7 +52,7 @@ func TestAllOpenMessagesAreCountedAndReachable(t *testing.T) {
 		r.send("planner", "ann", fmt.Sprint("step ", i))
 	}
 	r.clock.at.Add(300)
-	inOrder(t, r.get("/"), "<title>(62) ", "has waited 5 minutes for you", "May I drop it?", "step 59", `"/?skip=20">42 older messages`, "Done with these 19")
+	inOrder(t, r.get("/"), "<title>(62) ", "has waited 5 minutes for you", "May I drop it?", "step 59", `"/?skip=20" rel="next">42 older messages`, "Done with these 19")
 	inOrder(t, r.get("/?skip=60"), "step 0", "the oldest")
 	inOrder(t, r.get("/?skip=80"), "May I drop it?", "42 older")
 	status, err := r.page.Status(t.Context(), "ann")
@@ -83,7 +93,7 @@ func TestFormWorksOnceAcrossARestart(t *testing.T) {
 		r.post("reply", "item", "1", "text", "The first", "once", "A")
 		r.post("send", "to", "fixer", "text", "Deploy", "once", "A")
 		r.post("send", "to", "fixer", "text", "Deploy now", "once", "A")
-		r.page.usedForms = formTokens{}
+		r.page.outcomes = outcomes{}
 	}
 	if _, n, err := r.inbox.OpenMail(t.Context(), app.OpenMail{To: "fixer"}); n != 3 {
 		t.Errorf("fixer has %d messages (%v)", n, err)

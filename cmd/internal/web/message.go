@@ -1,8 +1,10 @@
 package web
 
 import (
+	"context"
 	"fmt"
 	"html/template"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
@@ -35,13 +37,7 @@ func bodyOf(l app.Letter) body {
 		text = "    " + strings.ReplaceAll(text, "\n", "\n    ")
 	}
 
-	lines := 0
-	for line := range strings.Lines(l.Text) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines += 1 + len(line)/lineBytes
-		}
-	}
-	b.HTML, b.Long = markdown.Render(text), lines > foldLines
+	b.HTML, b.Long = markdown.Render(text), isLong(l.Text)
 
 	if b.Long && service.ClosingQuestion(l.Text) != "" {
 		// Take the question from the original text. ClosingQuestion drops hidden characters, which
@@ -52,22 +48,50 @@ func bodyOf(l app.Letter) body {
 	return b
 }
 
+// isLong reports whether a list shows a text folded.
+func isLong(text string) bool {
+	lines := 0
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines += 1 + len(line)/lineBytes
+		}
+	}
+	return lines > foldLines
+}
+
 // field is a form with a text area. The browser saves its draft under Key (WEB-11).
 type field struct {
 	button
-	Key, To string
-	Re      int64
-	About   string // the gist of the message that it answers, if that is not shown next to it
+	Key, To  string
+	Re       int64
+	About    string // the gist of the message that it answers, if that is not shown next to it
+	IsClosed bool   // that message was answered or marked as done
 }
 
 // Answer returns the form for replying to a message. The browser saves an unsent reply under a key
-// that includes the message's time, because a new database reuses ids.
+// that includes the message's time, because a new database reuses ids. The form says whether the
+// user sees the message as open.
 func (p page) Answer(l app.Letter) field {
 	to := l.From
 	if to == p.Person {
 		to = l.To
 	}
-	return field{button: p.Button("reply", "Your answer to "+to, "item", l.ID), Key: fmt.Sprintf("%s %d %d", to, l.ID, l.At), To: to, Re: l.ID}
+	answer := field{Key: fmt.Sprintf("%s %d %d", to, l.ID, l.At), To: to, Re: l.ID, IsClosed: l.From != p.Person && isClosed(l)}
+	open := ""
+	if l.From != p.Person && !answer.IsClosed {
+		open = "yes"
+	}
+	answer.button = p.Button("reply", "Your answer to "+to, "item", l.ID, "open", open)
+	return answer
+}
+
+// isClosed reports whether a message was answered or marked as done, and its sender does not wait (WEB-3.7).
+func isClosed(l app.Letter) bool { return l.Done && !l.Blocks }
+
+// canWriteTo reports whether a name is somebody else's, and fits a mailbox.
+func (p page) canWriteTo(name string) bool {
+	_, err := inbox.Mailbox(name)
+	return err == nil && name != p.Person
 }
 
 // writeTo returns the form for a new message to an agent.
@@ -77,11 +101,32 @@ func (p page) writeTo(name string) *field {
 
 // Done returns the button that marks messages to the person as done.
 func (p page) Done(label string, letters ...app.Letter) button {
-	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person)
+	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person).staying()
 	for _, l := range letters {
 		b.Fields = append(b.Fields, "item", toString(l.ID))
 	}
 	return b
+}
+
+// readMessage returns a message with its fields Done and Blocks, or the zero Letter if the item is gone or is not
+// a message.
+func (s *server) readMessage(ctx context.Context, id int64) (app.Letter, error) {
+	item, err := s.Inbox.Item(ctx, id)
+	if domain.CodeOf(err) == domain.NotFound {
+		return app.Letter{}, nil
+	}
+	if err != nil {
+		return app.Letter{}, err
+	}
+	blocking, err := s.BlockingQuestions(ctx)
+	if err != nil {
+		return app.Letter{}, err
+	}
+
+	l := messageOf(item.Item)
+	l.Done = slices.ContainsFunc(item.Acks, func(ack inbox.Ack) bool { return ack.Owner == l.To })
+	l.Blocks = slices.ContainsFunc(blocking, func(q app.Letter) bool { return q.ID == l.ID })
+	return l, nil
 }
 
 // messageOf parses an item as a message. It returns the zero Letter if the item is not one.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
@@ -33,7 +34,7 @@ func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 		for _, group := range []string{"\n\n\n", "\n\n"} {
 			got = strings.ReplaceAll(got, group, "\n")
 		}
-		got = strings.ReplaceAll(got, r.prompts[0], "ob_1")
+		got = strings.NewReplacer(r.prompts[0], "ob_1", prompts.ShortID(r.prompts[0]), "1").Replace(got)
 		if os.Getenv("TUNDISH_WEB_RECORD") != "" {
 			r.must(os.WriteFile(file, []byte(got), 0o600))
 		}
@@ -70,7 +71,7 @@ func TestEmptyInboxShowsHowToBegin(t *testing.T) {
 	r := newRig(t)
 	for path, want := range map[string]string{
 		"/": "tundish init", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
-		"/queue?name=..": "This queue is empty", "/queue?find=x": "No item has this text",
+		"/queue?name=..": "There is no queue of this name", "/queue?find=x": "No item has this text",
 	} {
 		if text := r.get(path); !strings.Contains(text, want) {
 			t.Errorf("%s lacks %q\n%s", path, want, text)

@@ -27,7 +27,7 @@ func TestButtonsPauseAndResumeASubscription(t *testing.T) {
 	wantCounts(to, map[string]int{"Running jobs finish": 1, ">paused<": 1, "/do/pause": 0, "/do/unpause": 1})
 	wantCounts("/", map[string]int{"night is paused": 1, "/do/unpause": 1})
 	_, to = r.post("unpause", "subscription", "night", "back", "/")
-	wantCounts(to, map[string]int{"Resumed.": 1, "paused": 0})
+	wantCounts(to, map[string]int{"night gives out jobs again.": 1, "paused": 0})
 	if status, text := r.post("pause", "subscription", "news"); status != http.StatusBadRequest || !strings.Contains(text, "does not lease") {
 		t.Errorf("%d %s", status, text)
 	}

@@ -25,7 +25,7 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 		_, err := cdp.Call(ctx, tab, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 		return err
 	}))
-	see := func(text string) { t.Helper(); b.until(fmt.Sprintf("document.body.innerText.includes(%q)", text)) }
+	see := func(text string) { t.Helper(); b.Until(fmt.Sprintf("document.body.innerText.includes(%q)", text)) }
 	visit := func(path string) { t.Helper(); run(b, chromedp.Navigate(r.url+path)) }
 	press := func(action, says string) {
 		t.Helper()
@@ -36,31 +36,32 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 	visit("/")
 	run(b, chromedp.Click(".letter summary"))
 	run(b, chromedp.SendKeys(".letter textarea", "Fix them."))
-	press("reply", "Your answer was sent.")
+	press("reply", "was sent to fixer.")
 	press("ack", "Done with #45 from planner")
-	press("undo", "Open again.")
+	press("undo", "Open again: #45")
 	press("ack", "Done with #45")
-	press("unpark", "The next pull delivers it again.")
+	press("unpark", "waits for a worker again.")
 	if text := run(b, chromedp.Evaluate[string]("document.getElementById('needs').innerText")); strings.Contains(text, "wrote") || strings.Contains(text, "Dead letter") {
 		t.Error(text)
 	}
 	visit("/agent?name=fixer")
 	run(b, chromedp.SendKeys("textarea", "And the docs?"))
-	press("send", "Your message was sent.")
+	press("send", "Your message was sent to fixer.")
 	run(b, chromedp.Evaluate[chromedp.Void]("history.back()"))
-	b.until("!location.search.includes('done')")
+	b.Until("!location.search.includes('done')")
 	visit("/agent?name=fixer")
 	if n := run(b, chromedp.Evaluate[int]("document.getElementById('thread').innerText.split('And the docs?').length - 1")); n != 1 {
 		t.Errorf("the message is there %d times", n)
 	}
-	press("nack", "Given back.")
+	press("nack", "is running it now")
+	press("nack", "was given back.")
 	visit("/outbox")
 	press("dismiss", "deleted for good")
 	run(b, chromedp.Click(".row a"))
 	see("run the tests again")
 	press("retry", "Nobody knows whether this prompt arrived")
-	press("retry", "The worker sends it again.")
-	press("park", "The workspace is paused.")
+	press("retry", "waits to be sent again.")
+	press("park", "The workspace web is paused")
 	press("resume", "not paused any more")
 	status, err := r.prompt.Status(t.Context())
 	r.must(err)

@@ -1,29 +1,25 @@
 package web
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // queueData is what the page of a queue shows, or the page of a search through all queues.
 type queueData struct {
 	Name          string
 	Row           queueRow
-	Known         bool
+	Known         bool   // it has items or scheduled messages
+	Dead          string // the subscription whose dead letters the page lists; empty for all items
 	Items         []app.ItemView
 	Subscriptions []service.SubscriptionInfo
 	Jobs          map[int64][]tracking.Delivery // by item
@@ -41,7 +37,7 @@ type queueData struct {
 
 func (s *server) fillQueue(r *http.Request, p *page) error {
 	values := r.URL.Query()
-	data := &queueData{Name: values.Get("name"), SearchedAll: true}
+	data := &queueData{Name: values.Get("name"), Dead: values.Get("dead"), SearchedAll: true}
 	data.Before = queryInt(r, "before")
 	p.Data = data
 
@@ -73,7 +69,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 		}
 	}
 
-	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
+	found, err := s.readItems(r.Context(), data, p.Find)
 	if err != nil {
 		return err
 	}
@@ -95,6 +91,61 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	return nil
 }
 
+// readItems reads the page of a queue's items, or of its dead letters. The item whose id is searched for comes first.
+func (s *server) readItems(ctx context.Context, d *queueData, find string) (app.Page, error) {
+	if d.Dead != "" {
+		return s.readDeadLetters(ctx, d)
+	}
+	page, err := s.Inbox.Browse(ctx, app.Browse{Queue: d.Name, Before: d.Before, Find: find, Limit: maxRows})
+	if err != nil {
+		return app.Page{}, err
+	}
+
+	if named := s.itemCalled(ctx, find); named.Queue == d.Name && d.Before == 0 {
+		others := slices.DeleteFunc(page.Items, func(item app.ItemView) bool { return item.ID == named.ID })
+		page.Items = append([]app.ItemView{named}, others...)
+	}
+	return page, nil
+}
+
+func (s *server) readDeadLetters(ctx context.Context, d *queueData) (app.Page, error) {
+	request := app.List{Queue: d.Name, Parked: true, Subscription: d.Dead, Limit: maxRows + 1} // one more shows that there is an older page
+	if d.Before != 0 {                                                                         // a list cannot begin in the middle
+		request.Limit = -1
+	}
+	var page app.Page
+	err := s.Inbox.List(ctx, request, func(item app.ItemView) error {
+		if d.Before != 0 && item.ID >= d.Before {
+			return nil
+		}
+		if page.Items = append(page.Items, item); len(page.Items) > maxRows {
+			page.Items = page.Items[1:]
+			page.Older = page.Items[0].ID
+		}
+		return nil
+	})
+	slices.Reverse(page.Items)
+	return page, err
+}
+
+// itemCalled returns the item that a search term such as "#137" names, or the zero value if there is none.
+func (s *server) itemCalled(ctx context.Context, text string) app.ItemView {
+	id, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64)
+	if err != nil {
+		return app.ItemView{}
+	}
+	item, err := s.Inbox.Item(ctx, id)
+	if err != nil {
+		return app.ItemView{}
+	}
+	return item
+}
+
+// HasKeys reports whether any of the items has a key to show.
+func (d *queueData) HasKeys() bool {
+	return slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return shownKey(item.Item) != "" })
+}
+
 // FirstSubscriptions returns as many subscriptions as the page describes.
 func (d *queueData) FirstSubscriptions() []service.SubscriptionInfo {
 	return d.Subscriptions[:min(len(d.Subscriptions), fewRows)]
@@ -109,12 +160,7 @@ func (d *queueData) Acked() bool {
 // queues, messages, and other items. Messages and other items are paged separately. The URL
 // parameter "in" restricts the search to messages ("mail") or to other items ("events") (WEB-6).
 func (s *server) search(r *http.Request, text string, state *snapshot, data *queueData) error {
-	if id, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64); err == nil {
-		if _, err := s.Inbox.Item(r.Context(), id); err == nil {
-			data.ID = id
-		}
-	}
-
+	data.ID = s.itemCalled(r.Context(), text).ID
 	for _, a := range state.Status.Agents {
 		if strings.Contains(a.Name, text) && len(data.Names) < maxRows {
 			data.Names = append(data.Names, a.Name)
@@ -145,123 +191,4 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 		}
 	}
 	return nil
-}
-
-// maxPayload is how much of a payload a page shows, in bytes. The whole can be downloaded.
-const maxPayload = 64 << 10
-
-// itemData is what the page of an item shows.
-type itemData struct {
-	app.Story
-	Letter       *app.Letter
-	IsFromSource bool   // nobody would read an answer
-	News         string // the text of news of a branch, or of an answer of tundish ci
-	Text         string // the payload
-	Size         int
-	Cut          bool
-	Happened     []event             // the oldest first
-	Deliveries   []tracking.Delivery // those that reject the item come last
-	More         int                 // the number of deliveries that are left out
-}
-
-// event is one line in the history of an item.
-type event struct {
-	At    int64
-	Text  string
-	Who   string
-	Note  string
-	Lease *inbox.Lease // set if the user can release or unpark the item
-}
-
-func (s *server) fillItem(r *http.Request, p *page) error {
-	story, err := s.readStory(r)
-	if err != nil {
-		return err
-	}
-	if _, err := s.loadAnySnapshot(r.Context(), p); err != nil {
-		return err
-	}
-	p.Title = "#" + strconv.FormatInt(story.ID, 10)
-	data := &itemData{Story: story, Size: len(story.Payload)}
-	if l := messageOf(story.Item); l.ID != 0 {
-		data.Letter, data.IsFromSource = &l, source.HasSent(story.Item)
-	} else if len(story.Payload) <= maxPayload {
-		data.News = service.TextOf(story.Item)
-	}
-	data.Text, data.Cut = formatPayload(story.Payload)
-	begin := event{At: story.CreatedAt, Text: "published"}
-	if data.Letter != nil {
-		begin = event{At: cmp.Or(data.Letter.SentAt, story.CreatedAt), Text: "written by", Who: data.Letter.From}
-	}
-	data.Happened = append(itemEvents(story, s.Now()), begin)
-	slices.SortStableFunc(data.Happened, func(a, b event) int { return cmp.Compare(a.At, b.At) })
-	p.Data = data
-
-	deliveries, err := service.Deliveries(r.Context(), s.Inbox, story.Item)
-	isRejected := func(d tracking.Delivery) bool { return d.State == tracking.Rejected }
-	rejected := slices.DeleteFunc(slices.Clone(deliveries), func(d tracking.Delivery) bool { return !isRejected(d) })
-	deliveries = append(slices.DeleteFunc(deliveries, isRejected), rejected...)
-	data.Deliveries = deliveries[:min(len(deliveries), fewRows)]
-	data.More = len(deliveries) - len(data.Deliveries)
-	return err
-}
-
-func (s *server) readStory(r *http.Request) (app.Story, error) {
-	text := r.URL.Query().Get("id")
-	id, err := strconv.ParseInt(text, 10, 64)
-	if err != nil {
-		return app.Story{}, &domain.Error{Code: domain.Invalid, Text: strconv.Quote(domain.Shorten(text)) + " is not the id of an item"}
-	}
-	return s.Inbox.Story(r.Context(), id)
-}
-
-// itemEvents returns the events for an item's acks, failures and leases.
-func itemEvents(story app.Story, now time.Time) (all []event) {
-	for _, ack := range story.Acks {
-		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
-	}
-	for _, f := range story.Failures {
-		all = append(all, event{At: f.At, Text: "attempt " + toString(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
-	}
-
-	for _, l := range story.Leases {
-		tries := humanize.Count(l.Attempts, "attempt")
-		switch {
-		case l.Parked:
-			all = append(all, event{At: l.Until, Text: "dead in " + l.Subscription + " after " + tries, Lease: &l})
-		case l.Held(now.Unix()):
-			all = append(all, event{At: l.Granted, Text: "leased to " + l.Owner + " in " + l.Subscription + " (" + tries + "), until " + humanize.Clock(l.Until, now), Lease: &l})
-		default:
-			all = append(all, event{At: l.Granted, Text: "given back in " + l.Subscription + " after " + tries})
-		}
-	}
-	return all
-}
-
-// formatPayload returns a string as its text, and other payloads as indented JSON where possible. cut reports that it is
-// longer than maxPayload, and that text is only its beginning.
-func formatPayload(payload []byte) (text string, cut bool) {
-	if text, _ := humanize.StringOf(payload, maxPayload); strings.TrimSpace(text) != "" {
-		return text, len(payload) > maxPayload
-	}
-	if len(payload) > maxPayload {
-		return strings.ToValidUTF8(string(payload[:maxPayload]), ""), true
-	}
-	var b bytes.Buffer
-	if !json.Valid(payload) || humanize.WriteJSON(&b, payload) != nil || b.Len() > 16*maxPayload { // deep nesting makes it very long
-		return strings.ToValidUTF8(string(payload), "\uFFFD"), false
-	}
-	return b.String(), false
-}
-
-// servePayload serves an item's whole payload as a download.
-func (s *server) servePayload(w http.ResponseWriter, r *http.Request) {
-	story, err := s.readStory(r)
-	if err != nil {
-		s.renderError(w, err)
-		return
-	}
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Content-Disposition", `attachment; filename="tundish-`+strconv.FormatInt(story.ID, 10)+`.json"`)
-	_, _ = w.Write(story.Payload)
 }

@@ -8,11 +8,13 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/web/markdown"
 	"github.com/tundish-go/tundish/domain"
@@ -25,12 +27,10 @@ import (
 // page is the data that every template gets. Data holds the part that is specific to one page.
 type page struct {
 	Title       string
-	NavEntry    string // the current entry of the navigation: agents, outbox, or empty
+	NavEntry    string // the current entry of the navigation: agents, outbox, history, or empty
 	Person      string
 	ReadOnly    bool
-	Notice      string            // about the last action
-	NoticeFades bool              // the notice is only a confirmation, and disappears by itself
-	Undo        *button           // undoes that action; nil if that is impossible
+	Notice      notice            // about the last action; its Text is empty if there was none
 	Open        int               // the number of messages that wait for the person
 	Alarms      []service.Finding // the findings that wait for the person and cause a notification
 	PlainStops  int
@@ -55,7 +55,7 @@ func (p page) AgendaSize() int {
 
 // snapshotWait returns how long the request may wait for a fresh snapshot.
 func (p page) snapshotWait() time.Duration {
-	if p.Notice != "" {
+	if p.Notice.Text != "" {
 		return actionWait
 	}
 	return pageWait
@@ -71,16 +71,16 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 
 	back := *r.URL
 	values := back.Query()
-	for _, passing := range []string{"done", "item", "re"} {
+	for _, passing := range []string{"done", "re", "draft", "from"} {
 		values.Del(passing)
 	}
 	back.RawQuery = values.Encode()
 
 	p := page{
 		Person: s.Person, ReadOnly: s.ReadOnly, Database: s.Database, Version: s.Version, Zone: zone,
-		Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
+		Find: strings.TrimSpace(values.Get("find")), Back: back.RequestURI(), Once: rand.Text(),
+		Notice: s.outcomes.get(r.FormValue("done")).notice,
 	}
-	s.setNotice(r, &p)
 
 	err := fill(r, &p)
 	if err == nil && p.Open == 0 { // count the open messages, unless fill has done so
@@ -136,6 +136,7 @@ type button struct {
 	page
 	Action, Label string
 	Fields        []string // alternating names and values
+	Stays         bool     // a script submits it without leaving the page
 }
 
 // Button returns a button for an action. fields alternates names and values.
@@ -161,6 +162,18 @@ func (b button) As(action, label string) button {
 	return b
 }
 
+// With returns a copy of the button with one more field.
+func (b button) With(name, value string) button {
+	b.Fields = append(slices.Clip(b.Fields), name, value)
+	return b
+}
+
+// staying returns a copy of the button that does not leave the page.
+func (b button) staying() button {
+	b.Stays = true
+	return b
+}
+
 // Then returns a copy of the button that leads to another page.
 func (b button) Then(back string) button {
 	b.Back = back
@@ -182,6 +195,16 @@ func toString(value any) string {
 	return fmt.Sprint(value)
 }
 
+// rowID returns the id of an element from the names of what it stands for. Live updates keep an element for as long
+// as its id is on the page, and never give it to anything else (WEB-11.4).
+func rowID(names ...any) string {
+	parts := make([]string, len(names))
+	for i, name := range names {
+		parts[i] = url.QueryEscape(toString(name))
+	}
+	return strings.Join(parts, "/")
+}
+
 // placeholderHint explains the placeholder in a suggested command, or returns "" if it has none.
 func placeholderHint(command string) string {
 	for word, meaning := range map[string]string{
@@ -195,6 +218,9 @@ func placeholderHint(command string) string {
 	return ""
 }
 
+// errorBytes is how much of a job's error a row shows. It shows the end, where a program says what went wrong.
+const errorBytes = 240
+
 // templateFuncs returns the functions that templates can call.
 func templateFuncs(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
@@ -206,6 +232,11 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"ago":      func(at int64) string { return humanize.Distance(at, now().Unix()) },
 		"exact":    func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
 		"clean":    inbox.Strip,
+		"escape":   domain.Escape,
+		"rowID":    rowID,
+		"isLong":   isLong,
+		"shortID":  prompts.ShortID,
+		"ending":   func(text string) string { return humanize.Ending(text, errorBytes) },
 		"summary":  service.Summary,
 		"since":    func(at int64) string { return humanize.Span(max(0, now().Unix()-at)) },
 		"body":     bodyOf,

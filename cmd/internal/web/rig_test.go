@@ -2,7 +2,9 @@ package web
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
+	"html"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -129,12 +131,36 @@ func (r *rig) getWhole(path string) string {
 	return regexp.MustCompile(`(name="once" value=")[A-Z0-9]+`).ReplaceAllString(text, "${1}ONCE")
 }
 
+// press submits a form, and returns the page to which it leads: a notice, a question or an error.
+func (r *rig) press(action string, pairs ...string) string {
+	r.Helper()
+	status, text := r.post(action, pairs...)
+	if status == http.StatusSeeOther {
+		_, text, _ = r.ask(http.MethodGet, text, "")
+	}
+	return text
+}
+
+// click is press for the first form of a page whose button has a label.
+func (r *rig) click(page, label string) string {
+	r.Helper()
+	form := regexp.MustCompile(`action="/do/(\w+)"[^>]*>((?:<input[^>]*>)*)<button>` + label + `</button>`).FindStringSubmatch(page)
+	if form == nil {
+		r.Fatalf("there is no button %q in\n%s", label, page)
+	}
+	var pairs []string
+	for _, field := range regexp.MustCompile(`name="(\w+)" value="([^"]*)"`).FindAllStringSubmatch(form[2], -1) {
+		pairs = append(pairs, field[1], strings.Replace(html.UnescapeString(field[2]), "ONCE", rand.Text(), 1))
+	}
+	return r.press(form[1], pairs...)
+}
+
 // post sends a form, and returns where it leads.
 func (r *rig) post(action string, pairs ...string) (int, string) {
 	r.Helper()
 	values := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {
-		values.Set(pairs[i], pairs[i+1])
+		values.Add(pairs[i], pairs[i+1])
 	}
 	status, text, header := r.ask(http.MethodPost, "/do/"+action, values.Encode())
 	if to := header.Get("Location"); to != "" {

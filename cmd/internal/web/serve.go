@@ -3,8 +3,8 @@
 // access.go decides who may see the page, and html/template escapes all text.
 //
 // Start reading at Serve and server.handler in serve.go. Each page has a file with a fill method
-// that gathers its data, and a template in assets. act.go handles the forms, and snapshot.go caches
-// what is slow to read.
+// that gathers its data, and a template in assets. act.go handles the forms, whose actions are in the
+// files act_*.go, and snapshot.go caches what is slow to read.
 package web
 
 import (
@@ -35,7 +35,7 @@ type server struct {
 	pages     *template.Template
 	snapshots cache[snapshot]
 	prompts   cache[outboxSnapshot]
-	usedForms formTokens
+	outcomes  outcomes
 	actionMu  sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
 	stopped   <-chan struct{} // closed when the server stops
 }
@@ -79,14 +79,17 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 }
 
 func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token string) (*server, error) {
+	s := &server{WebDeps: deps, guard: newGuard(key, deps.Now), token: token, stopped: ctx.Done()}
 	pages, err := template.New("").Funcs(templateFuncs(deps.Now)).Funcs(template.FuncMap{
-		"me":     func(name string) bool { return name == deps.Person },
-		"folder": func(path string) string { return humanize.Path(path, deps.Home) },
+		"me":          func(name string) bool { return name == deps.Person },
+		"runnerPause": s.runnerPause,
+		"promptRow":   s.newPromptRow,
+		"folder":      func(path string) string { return humanize.Path(path, deps.Home) },
 	}).ParseFS(assets, "assets/*.html")
 	if err != nil {
 		return nil, &domain.Error{Text: "the templates of the page are broken", Err: err}
 	}
-	s := &server{WebDeps: deps, guard: newGuard(key, deps.Now), token: token, pages: pages, stopped: ctx.Done()}
+	s.pages = pages
 	s.snapshots.read, s.prompts.read = s.readState, s.readPrompts
 	return s, nil
 }
@@ -104,6 +107,7 @@ func (s *server) handler() http.Handler {
 	private.HandleFunc("GET /payload", s.servePayload)
 	private.HandleFunc("GET /events", s.serveEvents)
 	private.HandleFunc("POST /do/{action}", s.serveAction)
+	private.HandleFunc("GET /do/{action}", s.serveQuestion)
 	private.HandleFunc("POST /address", s.serveSignInPath)
 
 	public := http.NewServeMux()

@@ -24,11 +24,13 @@ type repository struct {
 // agentRow is an agent with its sessions and the questions whose answers it waits for.
 type agentRow struct {
 	service.Agent
+	ID       string // of its row
+	isRepeat bool   // the agent has a row in another repository too, which has its field
 	Sessions []sessionRow
 	Waits    []app.Letter // its questions that block it
 	Left     []branchRow  // the branches that its closed sessions have left
 	Said     rules.LastWords
-	Answer   *field // answers Said; nil if the page has no such field
+	Answer   *field // writes to the agent; nil if the row has no field
 }
 
 // sessionRow is a session with the checks of its branch.
@@ -157,8 +159,11 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 			in[""] = nil
 		}
 
-		for group, sessions := range in {
-			row.Sessions = sessions
+		for i, group := range slices.Sorted(maps.Keys(in)) {
+			row.Sessions, row.isRepeat, row.ID = in[group], i > 0, "agent-"+name
+			if row.isRepeat {
+				row.ID = rowID(row.ID, group)
+			}
 			groups[group] = append(groups[group], row)
 		}
 	}

@@ -123,10 +123,10 @@ func TestADayNeedsNoMouse(t *testing.T) {
 	press := func(keys string) { t.Helper(); run(b, chromedp.KeyEvent(keys)) }
 	at := func(selector string) {
 		t.Helper()
-		b.until(fmt.Sprintf("document.activeElement.matches(%q)", selector))
+		b.Until(fmt.Sprintf("document.activeElement.matches(%q)", selector))
 	}
 	write := func(text string) {
-		b.shortcut("a")
+		b.Shortcut("a")
 		at("textarea")
 		press(text)
 	}
@@ -140,15 +140,15 @@ func TestADayNeedsNoMouse(t *testing.T) {
 	at("#letter-2 .who")
 	press("d")
 	at("#letter-1 .who")
-	b.see(".notice", "Done with #2")
+	b.SeeNotice("Done with #2")
 	press("u")
-	b.see("#needs", "The plan is ready")
+	b.See("#needs", "The plan is ready")
 	at("#letter-1 .who")
 	press(kb.Enter)
-	b.until("location.pathname === '/agent' && !document.getElementById('live').hidden")
+	b.Until("location.pathname === '/agent' && !document.getElementById('live').hidden")
 	write("Thanks")
 	press(kb.Tab + kb.Enter)
-	b.see(".mine", "Thanks")
+	b.See(".mine", "Thanks")
 	at("#talk *")
 	if got := r.answerTo(asked); got != "Yes" {
 		t.Errorf("the agent has got %q", got)
@@ -180,19 +180,19 @@ func TestAFrozenServerIsNoticed(t *testing.T) {
 	t.Cleanup(served.Close)
 	r.url = served.URL
 	b := r.open()
-	b.see("#live", "live")
+	b.See("#live", "live")
 	run(b, chromedp.Click("#letter-1 summary"))
 	run(b, chromedp.SendKeys("#letter-1 textarea", "The first"))
 	freeze.Lock()
 	thaw := sync.OnceFunc(freeze.Unlock)
 	context.AfterFunc(t.Context(), thaw)
-	b.until("document.title.startsWith('(offline) (1) ')")
-	b.see("#live", "no answer")
+	b.Until("document.title.startsWith('(offline) (1) ')")
+	b.See("#live", "no answer")
 	run(b, chromedp.Click(".write button"))
-	b.see(".notice", "Not stored yet")
+	b.SeeNotice("Not stored yet")
 	thaw()
-	b.see(".notice", "Your answer was sent.")
-	b.until("document.title === 'Inbox · tundish' && document.getElementById('live').textContent === 'live'")
+	b.SeeNotice("Your answer to #1 was sent to docs.")
+	b.Until("document.title === 'Inbox · tundish' && document.getElementById('live').textContent === 'live'")
 }
 
 // Rules: WATCH-18.1

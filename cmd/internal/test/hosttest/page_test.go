@@ -91,7 +91,7 @@ func TestPageWakesAndAnswersAnAgent(t *testing.T) {
 	asked := s.on("Fix the login.", func(string) call { return s.host.shell("tundish send " + person + " --wait 2m 'Which one?'") })
 	r.waits(1)
 	b := r.browse()
-	r.contains(b.write(b.see("/agent?name="+s.name), "send", "Fix the login."), "Your message was sent.")
+	r.contains(b.write(b.see("/agent?name="+s.name), "send", "Fix the login."), "Your message was sent to "+s.name)
 	r.until("the page has the question", func() bool { return strings.Contains(b.see("/"), "Which one?") })
 	b.write(b.see("/"), "reply", "The second one.")
 	if got := strings.TrimSpace(s.unattended(asked)); got != "The second one." || s.last().Agent != 2 {

@@ -1,4 +1,4 @@
-// A draft is stored under the key of its message, so it follows that message to each page and tab.
+// A draft is stored under the key of its message or agent, so it follows that to each page and tab.
 const inbox = `${document.body.dataset.inbox}\n`
 
 // Storage may be full or forbidden. Then a draft lasts as long as its page.
@@ -9,15 +9,30 @@ export function remember(key, value) {
   try { value ? localStorage.setItem(inbox + key, JSON.stringify(value)) : localStorage.removeItem(inbox + key) } catch {}
 }
 
-const fields = (within = document) => [...within.querySelectorAll('[data-draft]')]
-export const hasDraft = node => node instanceof Element && fields(node).some(field => field.value)
+export const fields = () => [...document.querySelectorAll('[data-draft]')]
 
-// The form's token is kept too: a draft whose answer was lost can be sent again, and counts once.
+// A field that is in use keeps its target. Sending frees it, even if it still has the focus.
+export const isInUse = field => field.value !== '' || field === document.activeElement && !field.form.matches('.sent')
+
+// Each draft has a token of its own. So one whose answer was lost can be sent again and counts once, while the
+// next one counts even if it has the same words.
+const tokens = new WeakMap()
+export const tokenOf = field => tokens.get(field)
+
 export function saveDraft(field) {
   const drafts = recall('drafts') ?? {}
   delete drafts[field.dataset.draft]
-  if (field.value) drafts[field.dataset.draft] = { text: field.value, once: field.form.once.value }
+  tokens.set(field, field.value ? tokens.get(field) ?? crypto.randomUUID() : undefined)
+  if (field.value) drafts[field.dataset.draft] = { text: field.value, once: tokens.get(field) }
   remember('drafts', drafts)
+}
+
+// dropSent removes what was sent from a draft. What has been typed since is a new one.
+export function dropSent(field, text) {
+  if (!field.value.startsWith(text)) return
+  field.value = field.value.slice(text.length)
+  tokens.delete(field)
+  saveDraft(field)
 }
 
 export function restoreDrafts(replace = false) {
@@ -25,14 +40,16 @@ export function restoreDrafts(replace = false) {
   for (const field of fields().filter(field => replace || !field.value)) {
     const draft = drafts[field.dataset.draft]
     field.value = draft?.text ?? ''
-    if (!draft) continue
-    field.form.once.value = draft.once
-    field.closest('details')?.setAttribute('open', '')
+    tokens.set(field, draft?.once)
+    if (draft) field.closest('details')?.setAttribute('open', '')
   }
 }
 
-// draftFor returns the message that the latest draft for an agent answers: '0' for none.
-export const draftFor = agent => Object.keys(recall('drafts') ?? {}).map(key => key.split(' ')).findLast(([to]) => to === agent)?.[1]
+// messageOf returns the id of the message that a key's draft answers: '0' for none.
+export const messageOf = key => key.split(' ')[1]
+
+// draftsFor returns messageOf for each draft for an agent, the latest first.
+export const draftsFor = agent => Object.keys(recall('drafts') ?? {}).filter(key => key.startsWith(`${agent} `)).map(messageOf).reverse()
 
 addEventListener('input', ({ target }) => target.dataset.draft && saveDraft(target))
 addEventListener('storage', ({ key }) => key === `${inbox}drafts` && restoreDrafts(true))

@@ -1,24 +1,30 @@
-// The keys that ? lists.
-const focusable = row => row.querySelector('a')
+// The keys that ? lists. The selected row is the one with the focus, and a key acts on no other.
+import { fields } from './drafts.js'
+
+const selected = () => document.activeElement.closest('[data-row]:not(.gone)')
+const focusable = row => row.matches('[tabindex]:not(:has(a))') ? row : row.querySelector('a')
 const keys = {
   '/': () => document.getElementById('find').focus(),
   '?': () => document.getElementById('keys').showModal(),
   j: () => step(1), k: () => step(-1),
   a() {
-    const row = document.activeElement.closest('[data-row]') ?? document
-    const details = row.querySelector('.answer') ?? document.querySelector('.answer')
-    if (details) details.open = true
-    const field = details?.querySelector('textarea') ?? document.querySelector('textarea')
+    const row = selected(), field = row ? fieldOf(row) : document.querySelector('#talk > .write textarea, #payload > .write textarea')
+    field?.closest('details')?.setAttribute('open', '')
     field?.focus()
+    row?.querySelector('[data-re]')?.click()
   },
-  d: () => document.activeElement.closest('[data-row]')?.querySelector('form[action="/do/ack"], form[action="/do/aside"]')?.requestSubmit(),
+  d: () => selected()?.querySelector('[data-stays]:is([action="/do/ack"], [action="/do/aside"])')?.requestSubmit(),
   u: () => document.querySelector('.notice form')?.requestSubmit(),
 }
+
+// fieldOf returns a row's own field, or else the one for a new message to its agent.
+const fieldOf = row => row.querySelector('textarea') ?? fields().find(field => row.dataset.agent && field.dataset.draft === `${row.dataset.agent} 0`)
+
 const rows = () => [...document.querySelectorAll('[data-row]:not(.gone)')].filter(r => r.offsetParent && focusable(r))
 const place = () => rows().indexOf(document.activeElement.closest('[data-row]'))
 function focusRow(at) {
   const all = rows()
-  focusable(all[Math.max(0, Math.min(all.length - 1, at))] ?? document.body)?.focus()
+  if (all.length) focusable(all[Math.max(0, Math.min(all.length - 1, at))]).focus()
 }
 const step = by => focusRow(place() < 0 ? 0 : place() + by)
 

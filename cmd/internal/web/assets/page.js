@@ -1,5 +1,5 @@
 // Scripts are optional: each page and each form works without them.
-import { draftFor, restoreDrafts, saveDraft } from './drafts.js'
+import { draftsFor, dropSent, isInUse, messageOf, restoreDrafts, tokenOf } from './drafts.js'
 import { keepFocus } from './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
@@ -15,8 +15,8 @@ async function load(address, options) {
   const answer = await fetch(address, { signal: AbortSignal.timeout(60_000), ...options })
     .catch(() => { throw new Error('tundish web does not answer. Start it, and try again.') })
   const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
-  if (!answer.ok) throw new Error((page.getElementById('error') ?? page.querySelector('h1') ?? page.body).textContent)
-  return page
+  if (answer.ok) return page
+  throw new Error((page.getElementById('error') ?? page.querySelector('h1') ?? page.body).textContent, { cause: answer.status })
 }
 
 function say(text) {
@@ -29,6 +29,7 @@ function say(text) {
 function show(page) {
   outdated = page.body.dataset.version !== document.body.dataset.version
   if (!outdated) update(page)
+  document.getElementById('main').classList.remove('deleted')
   complete()
   say('live')
 }
@@ -45,7 +46,7 @@ function expireNotice() {
 }
 
 function complain({ message }) {
-  notices.innerHTML = '<div class="notice"><b class="state"></b><a class="close" href="" aria-label="Close"></a></div>'
+  notices.innerHTML = '<div class="notice"><div><b class="state"></b></div><a class="close" href="" aria-label="Close"></a></div>'
   notices.querySelector('b').textContent = message
 }
 
@@ -56,41 +57,73 @@ function setQuery(name, value) {
   history.replaceState(null, '', url)
 }
 
+// address returns that of the page as it is shown. For a conversation, it says how far back that has been loaded, and
+// which messages have drafts. If keepsField is set, a field that is in use keeps its message.
+function address(keepsField) {
+  const url = new URL(location), query = url.searchParams
+  if (!agent) return url
+  const oldest = document.querySelector('#thread > article'), field = document.querySelector('#talk textarea')
+  if (oldest) query.set('from', oldest.id.replace('letter-', ''))
+  for (const message of draftsFor(agent)) query.append('draft', message)
+  if (!keepsField) query.delete('re')
+  else if (field && isInUse(field)) query.set('re', messageOf(field.dataset.draft))
+  return url
+}
+
 function refresh() {
   if (due || paused || outdated || document.hidden) return
   due = true
   inTurn(async () => {
     due = false
-    const url = new URL(location), re = draftFor(agent) // a conversation returns to the message that has a draft
-    if (re && !url.searchParams.has('re')) url.searchParams.set('re', re)
-    show(await load(url))
-  }, () => say('live: no answer'))
+    show(await load(address(true)))
+  }, ({ cause }) => {
+    const isDeleted = cause === 404 && document.getElementById('deleted') !== null
+    if (isDeleted) document.getElementById('main').classList.add('deleted')
+    say(isDeleted ? 'live' : 'live: no answer')
+  })
 }
 
-// Mail is sent without leaving the page. A draft is dropped only once it is stored.
-addEventListener('submit', event => {
-  const form = event.target, field = form.querySelector('textarea')
-  if (!/\/do\/(send|reply|ack|undo|aside|relist)$/.test(form.action)) return
-  event.preventDefault()
-  const body = new URLSearchParams(new FormData(form)), text = field?.value
-  if (!field) { // the button may have come with older messages, and may be used again after an undo
-    body.set('back', location.href)
-    body.delete('once')
-  }
+// submit sends a form without leaving the page. seen confirms the form's question. A draft is dropped only once it is stored.
+function submit(form, seen = []) {
+  const field = form.querySelector('textarea'), text = field?.value, action = form.action
+  const body = new URLSearchParams(new FormData(form))
+  body.set('once', (field && tokenOf(field)) ?? crypto.randomUUID()) // a button may be used again after an undo
+  for (const fact of seen) body.append('seen', fact)
+
   const slow = setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
   inTurn(async () => {
-    const page = await load(form.action, { method: 'POST', body }).finally(() => clearTimeout(slow))
-    if (field?.value.startsWith(text)) { field.value = field.value.slice(text.length); saveDraft(field); setQuery('re') }
+    body.set('back', address(!field))
+    const page = await load(action, { method: 'POST', body }).finally(() => clearTimeout(slow))
+    if (page.getElementById('question')) return ask(page.getElementById('question'), form)
+    if (field) { dropSent(field, text); setQuery('re') }
     form.classList.add('sent')
-    // Updates don't bring the older messages of a conversation.
-    document.querySelector(`article#letter-${body.get('item')}`)?.classList.toggle('settled', !form.action.endsWith('undo'))
     keepFocus(() => {
       notices.replaceChildren(...page.getElementById('notices').children)
       show(page)
     })
+    form.classList.remove('sent')
     expireNotice()
     if (field) document.getElementById('scroll')?.scrollTo(0, 0)
   }, complain)
+}
+
+// ask shows the question about a form as a notice, so that the form's draft stays in view.
+function ask(question, form) {
+  const seen = new FormData(question.querySelector('form')).getAll('seen'), confirm = question.querySelector('button')
+  complain({ message: [...question.querySelectorAll('p')].map(p => p.textContent).join(' ') })
+  const draft = form.querySelector('textarea').dataset.draft
+  confirm.onclick = () => {
+    notices.replaceChildren()
+    if (form.querySelector('textarea').dataset.draft === draft) submit(form, seen) // another tab may have sent it, and so freed the form
+  }
+  notices.querySelector('b').after(confirm)
+  refresh()
+}
+
+addEventListener('submit', event => {
+  if (!event.target.matches('.write, [data-stays]')) return
+  event.preventDefault()
+  submit(event.target)
 })
 addEventListener('input', () => notices.querySelector('form') || notices.replaceChildren())
 
@@ -102,14 +135,19 @@ const clicks = {
     details.toggleAttribute('open')
     details.querySelector('textarea').focus()
   },
-  '[data-re]': link => inTurn(async () => {
-    const page = await load(link.href), field = document.querySelector('textarea')
+  '[data-re]'(link) {
+    const field = document.querySelector('#talk textarea')
     if (!field) return location.assign(link.href)
-    setQuery('re', link.dataset.re)
-    field.form.replaceWith(page.querySelector('.write'))
-    complete()
-    document.querySelector('textarea').focus()
-  }, complain),
+    if (messageOf(field.dataset.draft) === link.dataset.re) return field.focus()
+    document.activeElement.blur() // what is typed until the new field is there must not act on a row
+    inTurn(async () => {
+      const page = await load(link.href)
+      setQuery('re', link.dataset.re)
+      document.querySelector('#talk .write').replaceWith(page.querySelector('#talk .write'))
+      complete()
+      document.querySelector('#talk textarea').focus()
+    }, complain)
+  },
   '#older': link => inTurn(async () => {
     const older = (await load(link.href)).querySelectorAll('#older, #thread > article')
     steady(link.nextElementSibling, () => link.replaceWith(...older))
@@ -130,7 +168,6 @@ addEventListener('click', event => {
 })
 
 setQuery('done') // so that a reload does not say it again
-setQuery('item')
 complete()
 expireNotice()
 if (live) {
@@ -144,4 +181,6 @@ if (live) {
   document.addEventListener('visibilitychange', refresh)
   addEventListener('pointerout', ({ target, relatedTarget }) => postponed?.contains(target) && !postponed.contains(relatedTarget) && refresh())
   refresh()
+} else {
+  addEventListener('pageshow', ({ persisted }) => persisted && location.reload()) // Back must not show a question that is answered
 }

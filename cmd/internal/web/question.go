@@ -1,0 +1,80 @@
+package web
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+)
+
+// question is what the user must confirm before an action. Its texts are not escaped.
+type question struct {
+	Text     string
+	Quote    string   // the whole text of what it is about, or empty
+	Warnings []string // whole sentences
+	Yes      string   // the label of the button that confirms
+	// state stands for the facts that matter to the decision, but are in no warning. It must not change
+	// with ordinary progress, such as a renewed lease.
+	state string
+
+	form form // the one that is to be confirmed; require sets it
+}
+
+func (q *question) Error() string { return q.Text }
+
+// facts returns a digest of the state and of each warning. A confirmation carries them in its fields "seen".
+func (q *question) facts() (digests []string) {
+	for _, fact := range append([]string{q.state}, q.Warnings...) {
+		digests = append(digests, digest(fact))
+	}
+	return digests
+}
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+// require returns the question as an error, unless the form confirms one that had the same state and
+// at least the same warnings (WEB-3.9).
+func (f form) require(q question) error {
+	isNew := func(fact string) bool { return !slices.Contains(f.Values["seen"], fact) }
+	if !slices.ContainsFunc(q.facts(), isNew) {
+		return nil
+	}
+	q.form = f
+	return &q
+}
+
+// IsAskedAgain reports whether the user has confirmed an earlier question, which is out of date.
+func (q *question) IsAskedAgain() bool { return q.form.Has("seen") }
+
+// serveQuestion shows a question, with a button that submits its form again. If the question has been
+// answered or forgotten, as after the browser's Back button, it leads to the page that the form came from.
+func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
+	back := localURL(r.FormValue("back")).String()
+	q := s.outcomes.get(r.FormValue("question")).question
+	if q == nil {
+		http.Redirect(w, r, back, http.StatusSeeOther)
+		return
+	}
+
+	p := page{Title: "Sure?", Person: s.Person, Database: s.Database, Version: s.Version, Back: back, Once: q.form.Get("once")}
+	fields := maps.Clone(q.form.Values)
+	fields.Del("back")
+	fields.Del("once")
+	fields["seen"] = q.facts()
+
+	confirm := p.Button(r.PathValue("action"), q.Yes)
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		for _, value := range fields[name] {
+			confirm.Fields = append(confirm.Fields, name, value)
+		}
+	}
+	p.Data = struct {
+		Question *question
+		Confirm  button
+	}{q, confirm}
+	s.render(w, http.StatusOK, "ask", p)
+}
