@@ -1,0 +1,186 @@
+package main_test
+
+import (
+	"bufio"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/cmd/internal/test/browsertest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// background starts a script, which is killed at the end of the test. It returns the script's output.
+func (e *evening) background(script string) *bufio.Reader {
+	e.Helper()
+	cmd := exec.CommandContext(e.Context(), "sh", "-ec", script)
+	cmd.Dir, cmd.Env = e.guide.folder, e.guide.env
+	output, err := cmd.StdoutPipe()
+	if err != nil {
+		e.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		e.Fatal(err)
+	}
+	e.Cleanup(func() { _ = cmd.Wait() })
+	return bufio.NewReader(output)
+}
+
+// browse starts tundish web, and opens its link in a browser. It also returns the page's address, without a path.
+func (e *evening) browse() (tab *browsertest.Tab, origin string) {
+	e.Helper()
+	link, err := e.background("exec tundish web --as ann --listen 127.0.0.1:0").ReadString('\n')
+	if err != nil {
+		e.Fatal(err)
+	}
+	origin, _, _ = strings.Cut(link, "/?")
+	tab = browsertest.Open(e.T, strings.TrimSpace(link))
+	tab.Visit(origin)
+	return tab, origin
+}
+
+func (e *evening) awaitOutput(script, want string) {
+	e.Helper()
+	e.await(script+" prints "+want, func() bool { return strings.Contains(e.run(script), want) })
+}
+
+// Rules: WEB-7.4, WEB-11.4, SEE-7.1
+func TestKeysActOnTheSelectedPullRequest(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	o := newOffice(t)
+	o.guide.env = append(o.guide.env, isolated.PatientHooks)
+	cart, login := o.sit("cart", "me/app", "cart"), o.sit("login", "me/app", "login")
+	cartJob, loginJob := cart.openPull("Mend the cart"), login.openPull("Mend the login")
+	cart.say("Shall I drop the table?")
+	login.say("It is done.")
+	loginJob.Pass()
+
+	page, _ := o.browse()
+	page.See("#open", "Mend the login")
+	page.SelectRow("Mend the login")
+	cartJob.Pass()
+	page.See("#open", "Mend the cart")
+	page.Shortcut("d")
+	page.SeeNotice("Set aside until it changes")
+	page.Until("document.querySelector('#aside ul').textContent.includes('Mend the login') && !document.getElementById('open').innerText.includes('login')")
+	o.wantNone(o.run("tundish status 2>&1"), "gh pr merge login")
+	o.wantAll(o.run("tundish status 2>&1"), "gh pr merge cart")
+
+	page.Script("document.getElementById('aside').open = true")
+	page.ClickOn("List again")
+	page.See("#open", "Mend the login")
+	page.SelectRow("Mend the login")
+	page.Shortcut("a")
+	page.Write("Rebase it first.")
+	page.SendField()
+	page.SeeNotice("Your message was sent to login.claude.")
+	o.wantNone(o.run("tundish list mail:cart.claude 2>&1"), "Rebase")
+
+	cart.leave()
+	login.leave()
+	o.run("tundish init --remove --yes")
+	o.awaitEnd()
+}
+
+// The routes of these receivers differ in what can be done about a send whose outcome is unknown.
+const pageRoutes = `
+outbox:
+  verify_delay: 1s
+  verify_backoff: 1s
+  max_verify_attempts: 2
+  routes:
+    - {workspace: checked, deliver: 'exec:sh receive.sh', verify: 'exec:cat verdict'}
+    - {workspace: idempotent, deliver: 'exec:sh receive.sh', idempotent: true}
+`
+
+// Rules: WEB-3.1, WEB-3.10, WEB-3.11, WEB-3.12, WEB-9.5
+func TestPageActsOnRealAgentsRunnersAndWorkers(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	for _, store := range []string{"SQLite", "PostgreSQL"} {
+		t.Run(store, func(t *testing.T) {
+			e := &evening{T: t, guide: newGuide(t, builds[0])}
+			database := "t.db"
+			if store == "PostgreSQL" {
+				e.guide.env = append(e.guide.env, clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))...)
+				database = "postgres:///?schema=page"
+			}
+			e.run("cat >c.yml <<'EOF'\nformat: 1\ndatabase: '" + database + "'" + pageRoutes + "EOF")
+			e.run("tundish send ann Hello --as fixer")
+
+			page, origin := e.browse()
+			e.answerOnThePage(page)
+			e.steerARunner(page, origin)
+			e.decideOnPrompts(page, origin)
+		})
+	}
+}
+
+func (e *evening) answerOnThePage(page *browsertest.Tab) {
+	asker := e.background("exec tundish send ann 'May I merge?' --wait 10m --as fixer")
+	page.SelectRow("May I merge?")
+	page.Shortcut("a")
+	page.Write("After the review.")
+	page.SendField()
+	if answer, err := asker.ReadString('\n'); answer != "After the review.\n" {
+		e.Fatalf("the agent has got %q: %v", answer, err)
+	}
+
+	o := office{evening: e}
+	o.wantAll(o.onTerminal("tundish show 2"), "May I merge?", "answers mail 2", "After the review.")
+}
+
+func (e *evening) steerARunner(page *browsertest.Tab, origin string) {
+	e.run(`echo '- [ ] Begin' >TODO.md; tundish work todo --file TODO.md -- true
+		tundish subscribe todo --as worker --queue todo --share one --consume on-ack --max-attempts 1
+		echo '- [ ] Rename "Sum"' >>TODO.md
+		! tundish work todo --file TODO.md -- sh -c 'echo it does not compile; exit 1'`)
+	page.Visit(origin)
+	page.See("#history", `“Rename "Sum"”, became a dead letter`)
+	page.ClickOn("1 dead")
+	page.See("#items", "it does not compile")
+	page.ClickOn("Deliver again")
+	page.SeeNotice("the last runner of todo has ended")
+
+	e.background("exec tundish work todo --file TODO.md -- sleep 3600")
+	page.ClickOn("All items")
+	page.See("#items", "running")
+	page.Script("document.querySelector('#items tbody a').click()")
+	page.ClickOn("Ack")
+	page.See("#question", "is running it now")
+	page.ClickOn("Mark it as done")
+	page.SeeNotice("is marked as done")
+	e.awaitOutput("tundish list todo --json", "marked as done by ann on the web page")
+}
+
+func (e *evening) decideOnPrompts(page *browsertest.Tab, origin string) {
+	e.run(`echo 'echo "$TUNDISH_WORKSPACE" >>received; test -e works || kill -9 $$' >receive.sh; echo inconclusive >verdict
+		tundish outbox accept idempotent ses 'run the tests'`)
+	e.background("exec tundish outbox run")
+	page.Visit(origin + "/outbox")
+	page.See("#error", "may have arrived")
+	page.Until("!document.getElementById('error').innerText.includes('Check again')")
+	page.ClickOn("Send again")
+	page.See("#question", "Its route is idempotent")
+	e.run("touch works")
+	page.ClickOn("Send it again")
+	page.See("main", "Nothing waits to be sent")
+
+	e.run("rm works; tundish outbox accept checked ses deploy")
+	page.See("#error", "Check again")
+	e.run("touch works")
+	page.ClickOn("Send again")
+	page.ClickOn("Send it again")
+	page.See("main", "Nothing waits to be sent")
+	e.awaitOutput("grep -c checked received", "2")
+
+	e.run("rm works; tundish outbox accept checked ses 'deploy again'")
+	page.See("#error", "Check again")
+	e.run("echo delivered >verdict")
+	page.ClickOn("Check again")
+	page.See("main", "Nothing waits to be sent")
+	e.awaitOutput("grep -c checked received", "3")
+}
