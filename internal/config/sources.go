@@ -99,8 +99,7 @@ func findCutLine(entry value, lines []string) int {
 			break
 		}
 
-		isAboveText := text.node.Value != "" && number < text.node.Line
-		if hasNumberAsComment(line) || !isAboveText && hasWordAsComment(line) {
+		if hasNumberAsComment(line) || hasWordAsComment(line) {
 			return number
 		}
 	}

@@ -32,7 +32,7 @@ const CutRemedy = "put the text in quotation marks, and any comment after them"
 
 // ExplainCut says why a source with a CutLine does not run.
 func ExplainCut(name string, line int) string {
-	return fmt.Sprintf("the source %s does not run, because its request ends before the # in line %d of sources.yml, which begins a comment in YAML", name, line)
+	return fmt.Sprintf("the source %s does not run, because its request ends before the # at sources.yml:%d, which begins a comment in YAML", name, line)
 }
 
 // Source is an entry of sources.yml.
