@@ -30,11 +30,11 @@ func (b Briefing) String() (text string) {
 		text += " Its output ends with:\n\n" + b.Output
 	}
 	if len(b.Doubts) > 0 {
-		text += "\n\nThe changes will be committed for you. First check that .gitignore is right for the files below, whose paths begin at the top of the repository. Secrets and local data must stay out of git. Do not stage, commit or delete these files." +
+		text += "\n\nThe changes will be committed for you, so do not stage or commit anything yourself. First check that .gitignore is right for the files below, whose paths begin at the top of the repository. Secrets and local data must stay out of git: keep them out with .gitignore, and do not delete them." +
 			b.list(Doubt{Kind: Staged}, "Git ignores these files, but they were staged. They will not be committed while git ignores them. If one belongs in git, as a test fixture does, change .gitignore so that git no longer ignores that file. Otherwise do nothing.") +
 			b.list(Doubt{Kind: Staged, WasIgnored: true}, "Git ignores these files, but they were staged. They will not be committed, whatever you do, because git already ignored them or their folders earlier. Leave them ignored. If one belongs in git, say that the user must commit it.") +
 			b.list(Doubt{Kind: Uncovered, WasIgnored: true}, "Git ignored these files or their folders earlier, and no longer does. They will not be committed, whatever you do. Add them to .gitignore, so that nobody commits them by accident. The exception is a file that the job is meant to bring into git: do not ignore that, and say that the user must commit it.") +
-			b.list(Doubt{Kind: Namesake}, "These files are new, and each has or had the name of an ignored file that has vanished. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
+			b.list(Doubt{Kind: Namesake}, "These files are new. Each has the name of an ignored file that has vanished, or seems to be that file under a new name. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
 	}
 	if b.WasCutOff {
 		text += "\n\nThe last attempt was cut off. Whatever it has changed is still in the folder. Look at that first, and then finish the job."

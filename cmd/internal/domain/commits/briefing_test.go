@@ -52,6 +52,19 @@ func TestEachFileIsListedUnderItsKindOfDoubt(t *testing.T) {
 }
 
 // Rules: WORK-8.18
+func TestTheRequestSaysWhoCommitsAndWhyARenamedFileIsListed(t *testing.T) {
+	text := Briefing{Doubts: []Doubt{{Path: "dev.env", Kind: Namesake, Origin: ".env"}}}.String()
+	for _, want := range []string{
+		"committed for you, so do not stage or commit anything yourself", "do not delete them",
+		"has the name of an ignored file that has vanished", "that file under a new name",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the request lacks %q: %s", want, text)
+		}
+	}
+}
+
+// Rules: WORK-8.18
 func TestOnlyFilesThatStayOutAreCounted(t *testing.T) {
 	for kind, lastLine := range map[DoubtKind]string{Staged: "- and 2 more", Uncovered: "- and 2 more", Namesake: `- "51" ("" has vanished)`} {
 		var briefing Briefing
