@@ -111,7 +111,8 @@ func (p Policy) withNextCheck(e Entry, now time.Time) Entry {
 		return e
 	}
 
-	pause := max(min(e.age(now), CheckPeriod)/pausesPerAge, minCheckPause)
+	age := e.age(now).Abs() // a clock that was ahead must not keep every pause minimal
+	pause := max(min(age, CheckPeriod)/pausesPerAge, minCheckPause)
 	if !p.Idempotent {
 		pause = min(pause, maxVerifierPause)
 	}

@@ -63,6 +63,7 @@ func TestAPauseIsATenthOfTheAge(t *testing.T) {
 		{policy: policy(verifiable), age: 100 * hour, want: hour},
 		{policy: policy(verifiable, idempotent), age: 100 * hour, want: 10 * hour},
 		{policy: policy(idempotent), age: CheckPeriod, want: CheckPeriod / 10},
+		{policy: policy(idempotent), age: -30 * 24 * hour, want: CheckPeriod / 10}, // its clock was ahead
 	} {
 		var pauses []time.Duration
 		for n := range 200 {
@@ -107,6 +108,15 @@ func TestAnEntryStaysInErrorUnlessItsCheckResolvesIt(t *testing.T) {
 		{"nobody was asked", sending, doubted(reason(ReasonNoVerifier)), Verified{NoVerifier: true, Verdict: VerdictAbsent}, []change{postponed(sending)}, Store, nil},
 		{"the route cannot check", policy(), doubted(), Verified{Verdict: VerdictAbsent}, nil, Store, WrongState},
 	})
+}
+
+// Rules: OUT-13.7, OUT-14.8
+func TestAnAbsentEntryIsNotSentAfterItsLastAttempt(t *testing.T) {
+	p := policy(verifiable)
+	next, _, err := p.Next(doubted(attempts(p.Config.MaxAttempts-1)), Verified{Verdict: VerdictAbsent}, at())
+	if err != nil || next.Status != StatusError || next.Reason != ReasonFailed || next.AwaitsCheck(at()) {
+		t.Errorf("got %+v and %v, want it failed, without further checks", next, err)
+	}
 }
 
 // Rules: OUT-14.8

@@ -49,7 +49,7 @@ ledger or verifier to ask.`,
 				if n := done.Indeterminate; n > 0 {
 					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
 				}
-				noteWhatWasNotAsked(env, all, args[0], done)
+				noteWhatWasNotAsked(env, all, args[0])
 				return nil
 			})
 		},
@@ -65,15 +65,14 @@ type sweptJSON struct {
 	Indeterminate int    `json:"indeterminate"`
 }
 
-// noteWhatWasNotAsked prints a note if a workspace has no route, or if its route has nobody to ask and
-// the sweep has left nothing to a worker either.
-func noteWhatWasNotAsked(env *cli.Env, all []outbox.Route, workspace string, done outbox.Sweep) {
+// noteWhatWasNotAsked prints a note if a workspace has no route, or if its route has nobody to ask.
+func noteWhatWasNotAsked(env *cli.Env, all []outbox.Route, workspace string) {
 	const remedy = "use tundish outbox retry or dismiss for the prompts that stay in error"
 	at := slices.IndexFunc(all, func(r outbox.Route) bool { return r.Matches(workspace) })
 	switch {
 	case at < 0:
 		env.Note("workspace %q has no route in the configuration, so no ledger was asked; %s", workspace, remedy)
-	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent && done.Rearmed == 0:
+	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent:
 		env.Note("the route of workspace %q has no ledger and no verifier, so nobody can be asked; %s", workspace, remedy)
 	}
 }

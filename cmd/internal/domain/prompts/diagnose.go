@@ -231,6 +231,12 @@ func (s *Survey) isParked(e outbox.Entry) bool {
 	return e.Status == outbox.StatusParked || isHeld && e.Status != outbox.StatusError
 }
 
+// IsCheckPaused reports whether a given-up prompt has the time of a check, which a pause keeps from it (OUT-14.9).
+func (s *Survey) IsCheckPaused(e outbox.Entry) bool {
+	_, isHeld := s.Holds[e.WorkspaceID]
+	return isHeld && e.AwaitsCheck(s.Now) && !e.NextAttemptAt.IsZero()
+}
+
 // parkReason returns why a parked prompt waits. The reason of its workspace is the more recent one.
 func (s *Survey) parkReason(e outbox.Entry) string {
 	if hold, isHeld := s.Holds[e.WorkspaceID]; isHeld {
