@@ -115,6 +115,7 @@ func (l *ledger) list(r storage.OutboxReader) {
 	}
 	query.Status = pick(&l.script, append(statuses(), "", "", "", outbox.StatusUnreadable))
 	if l.rng.IntN(4) == 0 {
+		query.Status = outbox.StatusError
 		query.Checks = storage.CheckBounds{Since: l.moment(), Now: l.moment(), Beyond: l.moment()}
 	}
 	call := fmt.Sprintf("Entries %+v", query) // without AfterSeq, since stores number their entries differently
