@@ -29,7 +29,6 @@ func (s *server) readPrompt(ctx context.Context, f form) (outbox.Entry, error) {
 // The reasons why a form about a prompt comes too late.
 const (
 	promptIsGone       = "has been delivered or deleted"
-	promptIsBusy       = "is being sent or checked right now"
 	promptIsNotInError = "is no longer in error"
 )
 
@@ -50,6 +49,13 @@ func promptQuestion(e outbox.Entry, fate, yes string, warnings ...string) questi
 	return question{Text: namePrompt(e) + " " + fate + ".", Quote: e.Text, Warnings: warnings, Yes: yes, state: toString(e.AttemptNo)}
 }
 
+// askAfterBusy returns the question of an action that found its prompt busy. That passes by itself, so the user may
+// repeat the action with one click (WEB-3.9).
+func askAfterBusy(f form, q question) error {
+	q.Refusal = "Nothing was done, because the prompt was being sent or checked just then. Try again in a moment."
+	return f.ask(q)
+}
+
 // retry gives a prompt in error back to the worker, who first checks one that may have arrived. If nothing can
 // check it, or the form has the field "resend", it is sent again after a question.
 func (s *server) retry(ctx context.Context, f form) (notice, error) {
@@ -65,13 +71,19 @@ func (s *server) retry(ctx context.Context, f form) (notice, error) {
 		return s.resend(ctx, f, e)
 	}
 
-	err = s.retryWith(ctx, f, outbox.RetryOptions{})
+	needsCheck := e.Unknown && !s.isIdempotent(e.WorkspaceID)
+	q := promptQuestion(e, "will be sent again", "Send it again")
+	if needsCheck {
+		q = promptQuestion(e, "will be checked again, and sent if the verifier finds it absent", "Check it again")
+	}
+
+	err = s.retryWith(ctx, f, q, outbox.RetryOptions{})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
 		return s.resend(ctx, f, e)
 	case err != nil:
 		return notice{}, err
-	case e.Unknown && !s.isIdempotent(e.WorkspaceID):
+	case needsCheck:
 		return noticef("%s waits to be checked again. If the verifier finds it absent, it is sent.", namePrompt(e)).with(s.delayNotes(ctx, e.WorkspaceID)...), nil
 	}
 	return s.waitsToBeSent(ctx, e), nil
@@ -82,16 +94,18 @@ func (s *server) resend(ctx context.Context, f form, e outbox.Entry) (notice, er
 	if s.isIdempotent(e.WorkspaceID) {
 		warning = "Nobody knows whether this prompt arrived. Its route is idempotent, so the receiver should ignore a second copy."
 	}
-	if err := f.require(promptQuestion(e, "will be sent again", "Send it again", warning)); err != nil {
+	q := promptQuestion(e, "will be sent again", "Send it again", warning)
+	if err := f.require(q); err != nil {
 		return notice{}, err
 	}
-	if err := s.retryWith(ctx, f, outbox.RetryOptions{Resend: true}); err != nil {
+	if err := s.retryWith(ctx, f, q, outbox.RetryOptions{Resend: true}); err != nil {
 		return notice{}, err
 	}
 	return s.waitsToBeSent(ctx, e), nil
 }
 
-func (s *server) retryWith(ctx context.Context, f form, options outbox.RetryOptions) error {
+// retryWith retries the prompt that a form names. If that is busy, it asks q.
+func (s *server) retryWith(ctx context.Context, f form, q question, options outbox.RetryOptions) error {
 	result, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), options)
 	switch {
 	case err != nil:
@@ -99,7 +113,7 @@ func (s *server) retryWith(ctx context.Context, f form, options outbox.RetryOpti
 	case result == outbox.RetryNotFound:
 		return newPromptError(f, promptIsGone)
 	case result == outbox.RetryBusy:
-		return newPromptError(f, promptIsBusy)
+		return askAfterBusy(f, q)
 	case result == outbox.RetryNotError:
 		return newPromptError(f, promptIsNotInError)
 	}
@@ -153,7 +167,7 @@ func (s *server) dismiss(ctx context.Context, f form) (notice, error) {
 	case result == outbox.DismissNotFound:
 		return notice{}, newPromptError(f, promptIsGone)
 	case result == outbox.DismissBusy:
-		return notice{}, newPromptError(f, promptIsBusy)
+		return notice{}, askAfterBusy(f, q)
 	}
 	return noticef("%s was deleted.", namePrompt(e)), nil
 }

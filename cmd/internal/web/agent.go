@@ -229,8 +229,7 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, er
 	if question.ID == 0 {
 		return p.writeTo(agent.Name), nil
 	}
-	answer := p.Answer(question)
-	answer.About = service.Gist(question.Text)
+	answer := p.AnswerWithGist(question)
 	return &answer, nil
 }
 

@@ -85,6 +85,13 @@ func (p page) Answer(l app.Letter) field {
 	return answer
 }
 
+// AnswerWithGist is Answer for a form that is not shown next to its message.
+func (p page) AnswerWithGist(l app.Letter) field {
+	answer := p.Answer(l)
+	answer.About = service.Gist(l.Text)
+	return answer
+}
+
 // isClosed reports whether a message was answered or marked as done, and its sender does not wait (WEB-3.7).
 func isClosed(l app.Letter) bool { return l.Done && !l.Blocks }
 

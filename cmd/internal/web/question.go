@@ -14,6 +14,7 @@ type question struct {
 	Quote    string   // the whole text of what it is about, or empty
 	Warnings []string // whole sentences
 	Yes      string   // the label of the button that confirms
+	Refusal  string   // why the user's last click did nothing, or empty
 	// state stands for the facts that matter to the decision, but are in no warning. It must not change
 	// with ordinary progress, such as a renewed lease.
 	state string
@@ -43,12 +44,17 @@ func (f form) require(q question) error {
 	if !slices.ContainsFunc(q.facts(), isNew) {
 		return nil
 	}
+	if f.Has("seen") {
+		q.Refusal = "Nothing was done, because this has changed since you were asked."
+	}
+	return f.ask(q)
+}
+
+// ask returns the question as an error, whatever the form confirms.
+func (f form) ask(q question) error {
 	q.form = f
 	return &q
 }
-
-// IsAskedAgain reports whether the user has confirmed an earlier question, which is out of date.
-func (q *question) IsAskedAgain() bool { return q.form.Has("seen") }
 
 // serveQuestion shows a question, with a button that submits its form again. If the question has been
 // answered or forgotten, as after the browser's Back button, it leads to the page that the form came from.

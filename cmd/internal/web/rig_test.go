@@ -121,13 +121,15 @@ func (r *rig) get(path string) string {
 	return regexp.MustCompile(`(?s)(<section id="history">).*?(</section>)`).ReplaceAllString(r.getWhole(path), "$1$2")
 }
 
-// getWhole returns a page that must be there, without the tokens of its forms.
+// getWhole returns a page that must be there, without the tokens of its forms, and without its templates, which a
+// browser does not show.
 func (r *rig) getWhole(path string) string {
 	r.Helper()
 	status, text, _ := r.ask(http.MethodGet, path, "")
 	if status != http.StatusOK {
 		r.Fatalf("%s: %d\n%s", path, status, text)
 	}
+	text = regexp.MustCompile(`(?s)<template>.*?</template>`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`(name="once" value=")[A-Z0-9]+`).ReplaceAllString(text, "${1}ONCE")
 }
 

@@ -2,13 +2,15 @@ package web
 
 import (
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/test/short"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Rules: WEB-7.4
@@ -177,4 +179,34 @@ func TestResendAsksAgainAfterAnotherSend(t *testing.T) {
 
 	r.changePrompt("web", "ses", id, func(e *outbox.Entry) { e.VerifyAttempts, e.LastError = 3, "inconclusive" })
 	inOrder(t, r.click(second, "Send it again"), "waits to be sent again")
+}
+
+// Rules: WEB-3.9
+func TestActionOnABusyPromptIsRepeatedWithOneClick(t *testing.T) {
+	for _, c := range []struct {
+		clicks        []string
+		again, notice string
+	}{
+		{[]string{"Send again", "Send it again"}, "Send it again", "waits to be sent again"},
+		{[]string{"Delete", "Delete it"}, "Delete it", "was deleted"},
+		{[]string{"Check again"}, "Check it again", "waits to be checked again"},
+	} {
+		t.Run(c.again, func(t *testing.T) {
+			r := newRig(t)
+			r.unverifiable("web", "ses", "run the tests")
+			page := r.get("/outbox")
+
+			lane, now := outbox.Lane{Workspace: "web", Session: "ses"}, r.clock.Now()
+			lease := outbox.Lease{Token: "token", Owner: "worker", Acquired: now, Until: now.Add(time.Minute), Length: time.Minute, EntryID: r.prompts[0]}
+			r.must(r.store.UpdateLane(r.Context(), lane, func(w storage.LaneWriter) error { return w.PutLease(lease) }))
+			for _, label := range append(c.clicks, c.again) {
+				page = r.click(page, label)
+			}
+			inOrder(t, page, "Nothing was done, because the prompt was being sent or checked", "run the tests", c.again, "No, go back")
+			inOrder(t, r.get("/outbox"), "In error: you decide <small>1")
+
+			r.must(r.store.UpdateLane(r.Context(), lane, storage.LaneWriter.DropLease))
+			inOrder(t, r.click(page, c.again), c.notice)
+		})
+	}
 }

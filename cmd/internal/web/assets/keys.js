@@ -20,7 +20,7 @@ const keys = {
 // fieldOf returns a row's own field, or else the one for a new message to its agent.
 const fieldOf = row => row.querySelector('textarea') ?? fields().find(field => row.dataset.agent && field.dataset.draft === `${row.dataset.agent} 0`)
 
-const rows = () => [...document.querySelectorAll('[data-row]:not(.gone)')].filter(r => r.offsetParent && focusable(r))
+const rows = () => [...document.querySelectorAll('[data-row]:not(.gone)')].filter(row => row.checkVisibility() && focusable(row))
 const place = () => rows().indexOf(document.activeElement.closest('[data-row]'))
 function focusRow(at) {
   const all = rows()

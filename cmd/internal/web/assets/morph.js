@@ -105,7 +105,7 @@ function morphChildren(from, to, before) {
   for (const want of to.childNodes) {
     while (want instanceof Element && at instanceof Text) dropNext() // or else the element would move, and lose scroll and selection
     const old = idOf(want) ? before.byID.get(idOf(want)) : idOf(at) ? null : at
-    const have = canBecome(old, want, before) ? old : want.cloneNode()
+    const have = canBecome(old, want, before) ? old : want.cloneNode(want.nodeName === 'TEMPLATE') // its content is no child
     before.byID.delete(idOf(want))
     if (have === at) at = at.nextSibling
     else from.insertBefore(have, at)

@@ -135,18 +135,14 @@ const clicks = {
     details.toggleAttribute('open')
     details.querySelector('textarea').focus()
   },
-  '[data-re]'(link) {
+  '[data-re]'(link) { // nothing is loaded here, so the next letter that is typed reaches the new field
     const field = document.querySelector('#talk textarea')
-    if (!field) return location.assign(link.href)
-    if (messageOf(field.dataset.draft) === link.dataset.re) return field.focus()
-    document.activeElement.blur() // what is typed until the new field is there must not act on a row
-    inTurn(async () => {
-      const page = await load(link.href)
+    if (messageOf(field.dataset.draft) !== link.dataset.re) {
+      field.form.replaceWith(document.importNode(link.nextElementSibling.content, true))
       setQuery('re', link.dataset.re)
-      document.querySelector('#talk .write').replaceWith(page.querySelector('#talk .write'))
-      complete()
-      document.querySelector('#talk textarea').focus()
-    }, complain)
+      restoreDrafts()
+    }
+    document.querySelector('#talk textarea').focus()
   },
   '#older': link => inTurn(async () => {
     const older = (await load(link.href)).querySelectorAll('#older, #thread > article')
