@@ -227,7 +227,7 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, er
 		return nil, err
 	}
 	if question.ID == 0 {
-		return p.writeTo(agent.Name), nil
+		return p.WriteTo(agent.Name), nil
 	}
 	answer := p.AnswerWithGist(question)
 	return &answer, nil

@@ -26,7 +26,7 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 				agent.Said.Earlier = append(agent.Said.Earlier, humanize.Ending(text, homeWordsBytes))
 			}
 			if !agent.isRepeat && !p.ReadOnly && p.canWriteTo(agent.Name) {
-				agent.Answer = p.writeTo(agent.Name)
+				agent.Answer = p.WriteTo(agent.Name)
 			}
 		}
 	}

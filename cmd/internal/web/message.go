@@ -101,8 +101,8 @@ func (p page) canWriteTo(name string) bool {
 	return err == nil && name != p.Person
 }
 
-// writeTo returns the form for a new message to an agent.
-func (p page) writeTo(name string) *field {
+// WriteTo returns the form for a new message to an agent.
+func (p page) WriteTo(name string) *field {
 	return &field{button: p.Button("send", "Write to "+name, "to", name), Key: name + " 0", To: name}
 }
 

@@ -129,7 +129,7 @@ func (r *rig) getWhole(path string) string {
 	if status != http.StatusOK {
 		r.Fatalf("%s: %d\n%s", path, status, text)
 	}
-	text = regexp.MustCompile(`(?s)<template>.*?</template>`).ReplaceAllString(text, "")
+	text = regexp.MustCompile(`(?s)<template .*?</template>`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`(name="once" value=")[A-Z0-9]+`).ReplaceAllString(text, "${1}ONCE")
 }
 

@@ -73,6 +73,10 @@ func TestAnswerIsTypedWhileTheServerIsSlow(t *testing.T) {
 		b.Shortcut("a")
 		b.drafts(draft)
 	}
+
+	b.SelectRow("just do it") // it cannot be answered
+	b.typeAtOnce("ajust one more thing")
+	b.drafts("null=just one more thing")
 }
 
 // Rules: WEB-7.2

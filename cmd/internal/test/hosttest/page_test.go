@@ -69,6 +69,7 @@ func (b *browser) text(answer *http.Response, err error) string {
 // write fills in the only form of a page that does an action, and gives the next page.
 func (b *browser) write(page, action, text string) string {
 	b.t.Helper()
+	page = regexp.MustCompile(`(?s)<template .*?</template>`).ReplaceAllString(page, "") // a browser does not show them
 	forms := regexp.MustCompile(`(?s)<form class="write" method="post" action="/do/`+action+`">.*?</form>`).FindAllString(page, -1)
 	if len(forms) != 1 {
 		b.t.Fatalf("%d forms to %s in\n%s", len(forms), action, page)

@@ -8,14 +8,18 @@ const keys = {
   '?': () => document.getElementById('keys').showModal(),
   j: () => step(1), k: () => step(-1),
   a() {
-    const row = selected(), field = row ? fieldOf(row) : document.querySelector('#talk > .write textarea, #payload > .write textarea')
+    const row = selected()
+    if (row?.closest('#thread')) answerLinkOf(row)?.click()
+    const field = row && !row.closest('#thread') ? fieldOf(row) : document.querySelector('#talk > .write textarea, #payload > .write textarea')
     field?.closest('details')?.setAttribute('open', '')
     field?.focus()
-    row?.querySelector('[data-re]')?.click()
   },
   d: () => selected()?.querySelector('[data-stays]:is([action="/do/ack"], [action="/do/aside"])')?.requestSubmit(),
   u: () => document.querySelector('.notice form')?.requestSubmit(),
 }
+
+// answerLinkOf returns the link that turns a conversation's field to a row's open message, or else to a new message.
+const answerLinkOf = row => row.querySelector('[data-re]') ?? document.querySelector('.write [data-re]')
 
 // fieldOf returns a row's own field, or else the one for a new message to its agent.
 const fieldOf = row => row.querySelector('textarea') ?? fields().find(field => row.dataset.agent && field.dataset.draft === `${row.dataset.agent} 0`)

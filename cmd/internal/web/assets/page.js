@@ -138,7 +138,7 @@ const clicks = {
   '[data-re]'(link) { // nothing is loaded here, so the next letter that is typed reaches the new field
     const field = document.querySelector('#talk textarea')
     if (messageOf(field.dataset.draft) !== link.dataset.re) {
-      field.form.replaceWith(document.importNode(link.nextElementSibling.content, true))
+      field.form.replaceWith(document.importNode(document.getElementById(`field-${link.dataset.re}`).content, true))
       setQuery('re', link.dataset.re)
       restoreDrafts()
     }
