@@ -65,7 +65,7 @@ func TestKeysActOnTheSelectedPullRequest(t *testing.T) {
 	page.See("#open", "Mend the cart")
 	page.Shortcut("d")
 	page.SeeNotice("Set aside until it changes")
-	page.Until("document.querySelector('#aside ul').textContent.includes('Mend the login') && !document.getElementById('open').innerText.includes('login')")
+	page.Until("document.querySelector('#aside ul').textContent.includes('Mend the login') && !document.getElementById('open').innerText.includes('Mend the login')")
 	o.wantNone(o.run("tundish status 2>&1"), "gh pr merge login")
 	o.wantAll(o.run("tundish status 2>&1"), "gh pr merge cart")
 
