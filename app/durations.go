@@ -29,3 +29,11 @@ func (in *Inbox) checkDurations(ctx context.Context, durations ...advice.Duratio
 func (in *Inbox) checkRuleDurations(ctx context.Context, rules inbox.Rules) error {
 	return in.checkDurations(ctx, advice.Duration{Flag: "lease", Seconds: rules.Lease}, advice.Duration{Flag: "every", Seconds: rules.Every})
 }
+
+// checkConsumerDurations is checkDurations for the settings of a consumer.
+func (in *Inbox) checkConsumerDurations(ctx context.Context, c *Consumer) error {
+	return in.checkDurations(ctx,
+		advice.Duration{Flag: "lease", Seconds: wholeSeconds(c.Lease)},
+		advice.Duration{Flag: "timeout", Seconds: wholeSeconds(c.Timeout)},
+		advice.Duration{Flag: "delete-after", Seconds: wholeSeconds(c.DeleteAfter)})
+}

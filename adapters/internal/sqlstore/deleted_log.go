@@ -159,6 +159,8 @@ func (s *Store) newDeletedLogError(file *dbFile) *domain.Error {
 // prepareToClose decides what becomes of a deleted log when conn closes (STO-10.7). SQLite's last connection
 // checkpoints its own log, and then deletes whichever log is at the path. That is right only if nobody has
 // committed to a new one. The caller must call done after closing conn, and must leave conn open after an error.
+//
+//nolint:contextcheck,nolintlint // no caller's deadline may keep a closing connection from saving its log; contextcheck reads this itself
 func (c *connection) prepareToClose() (done func(), err error) {
 	nothing := func() {}
 	if c.file == nil || !c.file.isLogDeleted() {

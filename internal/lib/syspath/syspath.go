@@ -19,9 +19,11 @@ const (
 	separator = string(filepath.Separator)
 )
 
+func isSeparator(r rune) bool { return r == '/' || r == filepath.Separator }
+
 // Clean is [filepath.Clean], except that its result always leads where path does. The path need not exist.
 func Clean(path string) string {
-	folder, name := filepath.Split(strings.TrimRight(path, "/"+separator))
+	folder, name := filepath.Split(strings.TrimRightFunc(path, isSeparator))
 	switch {
 	case name == "" || !strings.Contains(path, parent):
 		return filepath.Clean(path)
@@ -61,7 +63,7 @@ func Join(folder, path string) string {
 	case folder == "":
 		return path
 	}
-	return strings.TrimRight(folder, "/"+separator) + separator + path
+	return strings.TrimRightFunc(folder, isSeparator) + separator + path
 }
 
 // Dir is [filepath.Dir] with [Clean].

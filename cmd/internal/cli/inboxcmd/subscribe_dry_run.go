@@ -28,14 +28,11 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *sub
 		}
 		replacesAll := rules != nil
 		if !replacesAll {
-			sub, exists, err := s.Inbox.Subscription(ctx, name)
-			if err != nil || !exists {
-				return cmp.Or(err, newNoSubscriptionError(ctx, env, s.Inbox, name))
+			stored, err := storedRulesToTry(ctx, env, s, name)
+			if err != nil {
+				return err
 			}
-			if sub.Broken != "" {
-				return cli.Usage("add --queue to try other rules", "the subscription %q cannot be used: %s", name, sub.Broken)
-			}
-			rules = new(change.Apply(sub.Rules))
+			rules = new(change.Apply(stored))
 		}
 		done, err := s.Rehearse(ctx, name, *rules, replacesAll)
 		if err != nil {
@@ -55,6 +52,20 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *sub
 		env.Notes(append(done.Notes, done.Summary()+"; nothing was stored"))
 		return nil
 	})
+}
+
+// storedRulesToTry returns the rules of a subscription, or an error if it is missing or cannot be used.
+func storedRulesToTry(ctx context.Context, env *cli.Env, s *service.Service, name string) (inbox.Rules, error) {
+	sub, exists, err := s.Inbox.Subscription(ctx, name)
+	switch {
+	case err != nil:
+		return inbox.Rules{}, err
+	case !exists:
+		return inbox.Rules{}, newNoSubscriptionError(ctx, env, s.Inbox, name)
+	case sub.Broken != "":
+		return inbox.Rules{}, cli.Usage("add --queue to try other rules", "the subscription %q cannot be used: %s", name, sub.Broken)
+	}
+	return sub.Rules, nil
 }
 
 func printTrials(env *cli.Env, done service.Rehearsal) {

@@ -65,7 +65,7 @@ func (e *RefusedError) Error() string {
 func (f *Filter) Find(program string) (string, error) {
 	if isBareName(program) {
 		for _, entry := range f.entries() {
-			path, err := exec.LookPath(strings.TrimRight(entry, separators) + string(filepath.Separator) + program)
+			path, err := exec.LookPath(strings.TrimRightFunc(entry, isSeparator) + string(filepath.Separator) + program)
 			if err == nil && !f.guards(path) {
 				return path, nil
 			}
@@ -154,11 +154,11 @@ func (f *Filter) folderAt(path string, links int) string {
 	return f.folderOnWayTo(target, links+1)
 }
 
-const separators = "/" + string(filepath.Separator)
+func isSeparator(r rune) bool { return r == '/' || r == filepath.Separator }
 
 // trimSeparators removes the separators from the end of a folder's path, unless that is a root.
 func trimSeparators(path string) string {
-	if trimmed := strings.TrimRight(path, separators); trimmed != filepath.VolumeName(path) {
+	if trimmed := strings.TrimRightFunc(path, isSeparator); trimmed != filepath.VolumeName(path) {
 		return trimmed
 	}
 	return path
