@@ -17,7 +17,8 @@ var errSubscriptionExists = errors.New("the subscription exists")
 
 // CreateSubscription implements [private.Inbox].
 func (p privateAPI) CreateSubscription(ctx context.Context, name, subscriber string, rules inbox.Rules, log *slog.Logger) (movedFrom string, _ error) {
-	done, err := p.in.subscribe(ctx, Subscribe{Name: name, Subscriber: subscriber, Rules: &rules}, &orderSwitch{}, func(r txn.Reader) (string, error) {
+	call := subscribeCall{Subscribe: Subscribe{Name: name, Subscriber: subscriber, Rules: &rules}}
+	done, err := p.in.subscribe(ctx, call, &orderSwitch{}, func(r txn.Reader) (string, error) {
 		old, exists, err := r.Subscription(name)
 		if err != nil || !exists {
 			return name, err

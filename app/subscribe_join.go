@@ -2,23 +2,23 @@ package app
 
 import (
 	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 )
 
-// checkJoin returns an [*advice.JoinError] if a subscribe would change a rule unasked (CMD-2.13). named has the
-// flags of the rules that the caller has given. Rules that cannot be used may be replaced by anyone.
-func checkJoin(r txn.Reader, s Subscribe, named []string) error {
-	stored, exists, err := r.Subscription(s.Name)
-	if err != nil || !exists || stored.Broken != "" {
-		return err
+// checkJoin returns an [*advice.JoinError] if a subscribe would change a rule unasked (CMD-2.13). Rules that cannot
+// be used may be replaced by anyone.
+func checkJoin(r txn.Reader, s subscribeCall, stored inbox.Subscription) error {
+	if stored.Broken != "" {
+		return nil
 	}
 	_, isBound, err := r.Bound(s.Name, s.Subscriber)
 	if err != nil {
 		return err
 	}
 
-	join := ruleflags.Join{Stored: stored.Rules, Next: *s.Rules, Named: named, IsNew: !isBound}
+	join := ruleflags.Join{Stored: stored.Rules, Next: *s.Rules, Named: s.named, IsNew: !isBound}
 	if unasked, _ := join.Unasked(); len(unasked) == 0 {
 		return nil
 	}
