@@ -52,7 +52,7 @@ def test_a_cancelled_reminder_can_be_moved_but_not_by_a_unix_time(path: pathlib.
     with tundish.open(path) as box:
         box.publish("q", "Monday", key="k", dedupe="d", delay=3600)
         box.cancel("q", "k")
-        with pytest.raises(tundish.Invalid, match='looks like a Unix time.* give at="@'):
+        with pytest.raises(tundish.Invalid, match=r'looks like a Unix time.* give at="@'):
             box.publish("q", "Tuesday", key="k", dedupe="d", delay=time.time() + 7200)
         box.publish("q", "Tuesday", key="k", dedupe="d", delay=7200)
         assert [reminder.payload for reminder in box.list_scheduled("q")] == ["Tuesday"]
