@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/retention"
+	"github.com/tundish-go/tundish/domain/retention"
 )
 
 // Limit is a retention limit with its source (ASK-6).

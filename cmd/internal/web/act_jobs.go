@@ -13,7 +13,6 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
-	"github.com/tundish-go/tundish/internal/private"
 )
 
 // job is the item of a form, with what has become of it in the form's subscription.
@@ -137,7 +136,7 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 
 	// The store calls this under its write lock too, so the job cannot start in between.
 	approve := func(jobs []progress.Target) error { return f.require(cancelQuestion(jobs[0])) }
-	jobs, err := private.InboxOf(s.Inbox).CancelJobs(ctx, []int64{f.item}, approve)
+	jobs, err := app.InternalOf(s.Inbox).CancelJobs(ctx, []int64{f.item}, approve)
 	if err != nil {
 		return notice{}, err
 	}

@@ -11,7 +11,6 @@ import (
 
 	worker "github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -81,7 +80,6 @@ func TestPageGivesCommandsOnlyWhereItHasNoButtons(t *testing.T) {
 
 // turnTaker is a receiver whose agent is in a turn until the test ends that.
 type turnTaker struct {
-	private.TurnsOffer
 	isBusy   atomic.Bool
 	received chan string
 }
@@ -101,7 +99,6 @@ func (a *turnTaker) Deliver(_ context.Context, send delivery.Send) error {
 func TestResentPromptWaitsForTheEndOfATurn(t *testing.T) {
 	r := newRig(t)
 	agent := &turnTaker{received: make(chan string, 3)}
-	agent.TurnsOffer = private.OfferTurns(agent)
 	agent.isBusy.Store(true)
 	box, err := worker.New(worker.Options{Store: r.store, Clock: r.clock, Routes: []worker.Route{{Deliverer: agent, Order: worker.OrderTurns}}})
 	r.must(err)
