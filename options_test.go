@@ -100,7 +100,7 @@ func TestLimitsInCodeComeBeforeThoseOfTheFile(t *testing.T) {
 			publishAll(service, "aged", payload)
 		}
 		equal(t, "limited by age", publishAll(command, "aged", "4"), "2 3 4")
-		equal(t, "limits remembered after the command's publish", len(must(command.HeldLimits(t.Context()))), 1)
+		equal(t, "limits remembered after the command's publish", len(must(app.InternalOf(command.Inbox).HeldLimits(t.Context()))), 1)
 	})
 }
 

@@ -61,7 +61,7 @@ func TestOldWorkerChangesNoJobOfANewDatabase(t *testing.T) {
 			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New(), Log: slog.New(slog.DiscardHandler)})
 			old.must(err)
 			isReplaced := make(chan struct{})
-			stopOld := (&house{T: t, Inbox: in}).consume(app.Consumer{Lease: lease, Workers: 1}, func(ctx context.Context, _ app.Delivery) error {
+			stopOld := (&house{T: t, Internal: app.InternalOf(in)}).consume(app.Consumer{Lease: lease, Workers: 1}, func(ctx context.Context, _ app.Delivery) error {
 				<-isReplaced
 				return oldHandler(ctx)
 			})

@@ -14,7 +14,7 @@ func (in *Inbox) checkDurations(ctx context.Context, durations ...advice.Duratio
 		if !d.MayBeUnixTime() {
 			continue
 		}
-		now, err := in.Now(ctx)
+		now, err := in.learnNow(ctx)
 		if err != nil {
 			return err
 		}

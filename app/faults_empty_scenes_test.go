@@ -42,13 +42,13 @@ func emptyCases() []useCase {
 		succeeds("Import of a schedule", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(exportWithASchedule))) }),
 		succeeds("ImportItems", func(c caller) error { return errorOf(c.ImportItems(c.ctx, strings.NewReader(fullExport))) }),
 		succeeds("Subscribe in order", func(c caller) error { return c.setRules("s", ordered(rules(leasing))) }),
-		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Inbox, 0, "- [ ] one\n") }),
+		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Internal, 0, "- [ ] one\n") }),
 		succeeds("DeleteUnusedMailbox", func(c caller) error {
 			sent, err := c.Send(c.ctx, app.Send{From: "ann", To: "bbo", Text: "hi", Release: inbox.When{In: 9}})
 			if err != nil {
 				return err
 			}
-			return cmp.Or(c.Unschedule(c.ctx, sent.Scheduled), c.private.DeleteUnusedMailbox(c.ctx, "mail:bbo"))
+			return cmp.Or(c.Unschedule(c.ctx, sent.Scheduled), c.DeleteUnusedMailbox(c.ctx, "mail:bbo"))
 		}),
 		succeeds("Backup, Restore and Vacuum", func(c caller) error {
 			return cmp.Or(errorOf(c.Check(c.ctx)), errorOf(c.Backup(c.ctx, "copy", false)), errorOf(c.Restore(c.ctx, "copy")), errorOf(c.Vacuum(c.ctx)))

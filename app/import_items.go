@@ -18,7 +18,7 @@ const (
 // subscriptions and acks. It also leaves out scheduled messages and expired items, and
 // counts them. All lines are checked before the first item is published. After a later
 // error, the result says what was stored (CARE-8).
-func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
+func (in *Internal) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
 	if err := in.readExport(ctx, source, &republisher{in: in}); err != nil {
 		return done, err
 	}
@@ -32,7 +32,7 @@ func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Im
 // republisher is the sink of ImportItems, which publishes the items of an export with new ids.
 type republisher struct {
 	discardSink
-	in           *Inbox
+	in           *Internal
 	store        bool // if false, the items are only validated
 	result       Imported
 	pending      []Draft // all of one queue

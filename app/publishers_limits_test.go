@@ -13,8 +13,8 @@ import (
 )
 
 // configuredAs opens the house's store as an owner, whose limits for all queues are *limits.
-func (h *house) configuredAs(owner string, limits *inbox.Retention, log *bytes.Buffer) *app.Inbox {
-	in, err := app.New(app.Options{
+func (h *house) configuredAs(owner string, limits *inbox.Retention, log *bytes.Buffer) *app.Internal {
+	in, err := app.NewInternal(app.Options{
 		Store: h.store, Expressions: jq.New(), Payloads: payload.New(), Log: slog.New(slog.NewTextHandler(log, nil)),
 		Owner: func() string { return owner }, Retention: func(string) inbox.Retention { return *limits },
 	})

@@ -63,7 +63,7 @@ func (c late) Now() time.Time { return c.clock.Now().Add(time.Second - time.Nano
 func TestTimesAreCutToSeconds(t *testing.T) {
 	h := newHouse(t)
 	var err error
-	h.Inbox, err = app.New(app.Options{Store: h.store, Clock: late{h.clock}, Expressions: newEngine(), Payloads: payload.New()})
+	h.Internal, err = app.NewInternal(app.Options{Store: h.store, Clock: late{h.clock}, Expressions: newEngine(), Payloads: payload.New()})
 	h.must(err)
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=60 every=30"))
 	h.subscribe("s", "v", nil)
@@ -202,7 +202,7 @@ func TestStatusWritesNothing(t *testing.T) {
 func TestUnlistedQueueKeepsTenThousandItems(t *testing.T) {
 	h := newHouse(t)
 	var err error
-	h.Inbox, err = app.New(app.Options{Store: h.store, Clock: h.clock, Expressions: newEngine(), Payloads: payload.New()})
+	h.Internal, err = app.NewInternal(app.Options{Store: h.store, Clock: h.clock, Expressions: newEngine(), Payloads: payload.New()})
 	h.must(err)
 	h.fill("q", 10000)
 	h.at(1000 + inbox.MaxDuration)

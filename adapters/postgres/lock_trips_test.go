@@ -161,10 +161,10 @@ func TestChangingManyLeasesTakesFewRoundTripsUnderTheLock(t *testing.T) {
 	})
 	s.pull("a pull of unparked items", "s", "w", many)
 	s.holds("ack", func(ctx context.Context) error {
-		return onlyError(s.AckMany(ctx, app.AckMany{Items: ids[:100], Subscriber: "w"}))
+		return onlyError(app.InternalOf(s.Inbox).AckMany(ctx, app.AckMany{Items: ids[:100], Subscriber: "w"}))
 	})
 	s.holds("ack --through", func(ctx context.Context) error {
-		return onlyError(s.AckMany(ctx, app.AckMany{Through: ids[199], Subscriber: "w"}))
+		return onlyError(app.InternalOf(s.Inbox).AckMany(ctx, app.AckMany{Through: ids[199], Subscriber: "w"}))
 	})
 	ids = ids[200:]
 	s.holds("nack", nack)
@@ -183,7 +183,7 @@ func TestManyMessagesAndReadersTakeFewRoundTripsUnderTheLock(t *testing.T) {
 	s.meter.clock.now++
 	s.pull("a pull that releases messages", "s", "v", many)
 	s.holds("ack --through", func(ctx context.Context) error {
-		return onlyError(s.AckMany(ctx, app.AckMany{Through: many, Subscriber: "v"}))
+		return onlyError(app.InternalOf(s.Inbox).AckMany(ctx, app.AckMany{Through: many, Subscriber: "v"}))
 	})
 	s.pull("a pull of what another has acked", "s", "w", many)
 	s.publish("q", many, inbox.When{In: 1000})
@@ -210,6 +210,6 @@ func TestManyMessagesAndReadersTakeFewRoundTripsUnderTheLock(t *testing.T) {
 	ids = s.publish(box, many, inbox.When{})
 	slices.Reverse(ids)
 	s.holds("an ack of unread mail", func(ctx context.Context) error {
-		return onlyError(s.AckMany(ctx, app.AckMany{Items: ids, Subscriber: "ann"}))
+		return onlyError(app.InternalOf(s.Inbox).AckMany(ctx, app.AckMany{Items: ids, Subscriber: "ann"}))
 	})
 }

@@ -24,7 +24,7 @@ func TestAPromptThatIsSentAgainDaysLaterIsInTheMailboxOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := in.OpenMailbox(t.Context(), "fixer"); err != nil {
+		if err := app.InternalOf(in).OpenMailbox(t.Context(), "fixer"); err != nil {
 			t.Fatal(err)
 		}
 		send := delivery.Send{
@@ -35,7 +35,7 @@ func TestAPromptThatIsSentAgainDaysLaterIsInTheMailboxOnce(t *testing.T) {
 			if err := (mailDeliverer{routes.Local{Inbox: in, Sender: "ann"}}).Deliver(t.Context(), send); err != nil {
 				t.Fatal(err)
 			}
-			if _, total, err := in.OpenMail(t.Context(), app.OpenMail{To: "fixer"}); total != 1 || err != nil {
+			if _, total, err := app.InternalOf(in).OpenMail(t.Context(), app.OpenMail{To: "fixer"}); total != 1 || err != nil {
 				t.Errorf("after %s, the mailbox has %d messages: %v", wait, total, err)
 			}
 		}

@@ -30,7 +30,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		}
 	}
 
-	r.port.LeaveLimits(ctx, m.Queue)
+	r.inbox.LeaveLimits(ctx, m.Queue)
 
 	// If a write is interrupted, SQLite rolls back all of tx, and each later statement commits by itself.
 	// A driver may also report the cancellation after it has stored the row (LIB-8.8).

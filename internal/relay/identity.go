@@ -35,7 +35,7 @@ func uniqueName(self adoption.Identity) string { return self.FirstPath + "#" + s
 
 // ensureIdentity returns the identity and the name of an inbox. It stores them if they are missing. path
 // is the result of pathOf.
-func ensureIdentity(ctx context.Context, in *app.Inbox, path string) (self adoption.Identity, name string, err error) {
+func ensureIdentity(ctx context.Context, in *app.Internal, path string) (self adoption.Identity, name string, err error) {
 	named, err := in.State(ctx, nameState)
 	if err != nil {
 		return self, "", err
@@ -68,7 +68,7 @@ func parseIdentity(stored inbox.State) (self adoption.Identity, _ error) {
 }
 
 // newIdentity returns an identity for an inbox without one. named exists if 0.5.0 has named the inbox.
-func newIdentity(ctx context.Context, in *app.Inbox, path string, named inbox.State) (self adoption.Identity, err error) {
+func newIdentity(ctx context.Context, in *app.Internal, path string, named inbox.State) (self adoption.Identity, err error) {
 	self.ID = rand.Text()[:12] // 60 bits; each row has them three times, with its indexes
 	if named.Version != 0 {
 		self.FirstPath, self.CreatedAt = string(named.Data), named.ExpiresAt-int64(stateLifetime/time.Second)
@@ -112,7 +112,7 @@ func (r *Relay) isFirstDatabase(ctx context.Context, id string) (bool, error) {
 
 // replaceState stores text in place of old, unless another process has come first. It returns the state
 // as it is then.
-func replaceState(ctx context.Context, in *app.Inbox, old inbox.State, text string) (inbox.State, error) {
+func replaceState(ctx context.Context, in *app.Internal, old inbox.State, text string) (inbox.State, error) {
 	done, err := in.CommitState(ctx, changeOf(old, text))
 	if errors.Is(err, app.ErrStateChanged) {
 		return in.State(ctx, old.Name)

@@ -76,7 +76,7 @@ func (r *Relay) moveBatch(ctx context.Context, how move) (more bool, err error) 
 			changes = append(changes, changeOf(receipt, strings.Join(tokens, "\n")))
 		}
 		var discarded int
-		if discarded, err = r.port.Publish(ctx, changes, messages, how.discards); discarded > 0 {
+		if discarded, err = r.inbox.PublishRelayed(ctx, changes, messages, how.discards); discarded > 0 {
 			*how.discarded += discarded
 		}
 	}

@@ -19,7 +19,7 @@ import (
 // Builds gives access to the watched branches of one user's sessions. It is safe for concurrent use,
 // and must not be copied.
 type Builds struct {
-	Inbox    *app.Inbox
+	Inbox    *app.Internal
 	Sessions *session.Registry
 	Now      func() time.Time
 	Trust    func() []string // returns the setting watch.trust as it is now

@@ -44,7 +44,7 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 func (env *Env) completeFromInbox(names func(service.Directory) []string) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var all service.Directory
-		err := env.WithInbox(cmd.Context(), func(in *app.Inbox) (err error) {
+		err := env.WithInbox(cmd.Context(), func(in *app.Internal) (err error) {
 			all, err = service.ReadDirectory(cmd.Context(), in)
 			return err
 		})

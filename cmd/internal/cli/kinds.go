@@ -46,7 +46,7 @@ func (env *Env) NoSubscriptionRemedy(all service.Directory, name string) string 
 // NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its name
 // may be mistyped (CARE-6). It reports whether it did. It ignores errors, because the command has
 // already read the database.
-func (env *Env) NoteIfQueueMissing(ctx context.Context, in *app.Inbox, queue string) (missing bool) {
+func (env *Env) NoteIfQueueMissing(ctx context.Context, in *app.Internal, queue string) (missing bool) {
 	all, err := service.ReadDirectory(ctx, in)
 	if err != nil || slices.Contains(all.QueueNames(), queue) {
 		return false

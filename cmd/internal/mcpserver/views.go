@@ -84,7 +84,7 @@ func checkListLimit(limit int64) error {
 
 // items returns the newest items that match the input, oldest first. leftOut is how many older
 // items it dropped to keep the payloads within maxListBytes. It never drops the newest item.
-func (l listInput) items(ctx context.Context, in *app.Inbox) (out []itemOutput, leftOut int, err error) {
+func (l listInput) items(ctx context.Context, in *app.Internal) (out []itemOutput, leftOut int, err error) {
 	request := app.List{Queue: l.Queue, Unacked: l.Unacked, Subscription: l.Subscription, Text: l.Text, Limit: l.Limit}
 	if l.Key != "" {
 		request.Key = &l.Key

@@ -9,7 +9,7 @@ import (
 
 // Answers returns the answers to a message that its sender's mailbox still has, the oldest first. An item that is
 // not a message has none (WEB-9.5).
-func Answers(ctx context.Context, in *app.Inbox, id int64) (answers []inbox.Item, _ error) {
+func Answers(ctx context.Context, in *app.Internal, id int64) (answers []inbox.Item, _ error) {
 	question, err := in.Item(ctx, id)
 	if err != nil {
 		return nil, err

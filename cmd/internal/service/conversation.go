@@ -16,7 +16,7 @@ func conversationState(subscription string, job int64) string {
 }
 
 // SetJobConversation stores a job's last conversation for 30 days. The zero value deletes an earlier one (WORK-7).
-func SetJobConversation(ctx context.Context, in *app.Inbox, subscription string, job int64, conversation host.Conversation) error {
+func SetJobConversation(ctx context.Context, in *app.Internal, subscription string, job int64, conversation host.Conversation) error {
 	old, err := in.State(ctx, conversationState(subscription, job))
 	if err != nil || old.Version == 0 && conversation.ID == "" {
 		return err
@@ -31,7 +31,7 @@ func SetJobConversation(ctx context.Context, in *app.Inbox, subscription string,
 
 // resumeCommandOf returns the command that opens a job's last conversation, or "". Anybody may have written the
 // state, so the command is built from its checked and quoted parts.
-func resumeCommandOf(ctx context.Context, in *app.Inbox, subscription string, job int64) string {
+func resumeCommandOf(ctx context.Context, in *app.Internal, subscription string, job int64) string {
 	var conversation host.Conversation
 	state, err := in.State(ctx, conversationState(subscription, job))
 	if err != nil || json.Unmarshal(state.Data, &conversation) != nil {

@@ -22,7 +22,7 @@ type DeadLetter struct {
 
 // DeadLetters returns the newest limit items that are parked for a subscription or consumer with
 // the given name, ordered from oldest to newest. A negative limit means all (VIEW-10).
-func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (letters []DeadLetter, _ error) {
+func DeadLetters(ctx context.Context, in *app.Internal, name string, limit int64) (letters []DeadLetter, _ error) {
 	subs, err := subscriptionsFor(ctx, in, name)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 
 // subscriptionsFor returns the subscription with the given name, and the subscriptions that were
 // created for consumers of that name on other queues (LIB-2.10).
-func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]inbox.Subscription, error) {
+func subscriptionsFor(ctx context.Context, in *app.Internal, name string) ([]inbox.Subscription, error) {
 	if err := inbox.CheckSubscription(name); err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]inbox.
 	}
 }
 
-func listParked(ctx context.Context, in *app.Inbox, sub inbox.Subscription, limit int64, yield func(app.ItemView)) error {
+func listParked(ctx context.Context, in *app.Internal, sub inbox.Subscription, limit int64, yield func(app.ItemView)) error {
 	return in.List(ctx, app.List{Queue: sub.Rules.Queue, Parked: true, Subscription: sub.Name, Limit: limit}, func(v app.ItemView) error {
 		yield(v)
 		return nil
@@ -95,7 +95,7 @@ type Unparked struct {
 
 // Unpark unparks the items of a request, or else, if all is set, those of UnparkAll. The result for an item has a note if
 // it has expired. With all, it can return results together with an error.
-func Unpark(ctx context.Context, in *app.Inbox, request app.Unpark, all bool) (results []Unparked, err error) {
+func Unpark(ctx context.Context, in *app.Internal, request app.Unpark, all bool) (results []Unparked, err error) {
 	var done []int64
 	if all {
 		done, err = UnparkAll(ctx, in, request.Subscription)
@@ -121,7 +121,7 @@ const unparkBatch = 100
 
 // UnparkAll unparks all items that DeadLetters would return. It returns the ids of the unparked
 // items, even together with an error (ACK-3).
-func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _ error) {
+func UnparkAll(ctx context.Context, in *app.Internal, name string) (done []int64, _ error) {
 	subs, err := subscriptionsFor(ctx, in, name)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _
 
 // unparkInBatches unparks items in transactions of the given size. If an item was acked, unparked
 // or removed in the meantime, its batch fails, and is retried item by item.
-func unparkInBatches(ctx context.Context, in *app.Inbox, subscription string, items []int64, size int) (done []int64, _ error) {
+func unparkInBatches(ctx context.Context, in *app.Internal, subscription string, items []int64, size int) (done []int64, _ error) {
 	for batch := range slices.Chunk(items, size) {
 		unparked, err := in.Unpark(ctx, app.Unpark{Subscription: subscription, Items: batch})
 		if domain.CodeOf(err) == domain.NotFound {

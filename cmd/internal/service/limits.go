@@ -27,7 +27,7 @@ const (
 
 // LimitsInForce returns, for each of the queues, the limit of a configuration and those that the database
 // remembers for other owners. Without queues, it takes all that the inbox or the configuration names.
-func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inbox.Retention, owner string, queues []string) (limits []Limit, _ error) {
+func LimitsInForce(ctx context.Context, in *app.Internal, configured map[string]inbox.Retention, owner string, queues []string) (limits []Limit, _ error) {
 	remembered, err := in.HeldLimits(ctx)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inb
 }
 
 // CauseOfRemoval returns why the oldest items of a queue are gone. The other arguments are those of [LimitsInForce].
-func CauseOfRemoval(ctx context.Context, in *app.Inbox, configured map[string]inbox.Retention, owner, queue string) (retention.Cause, error) {
+func CauseOfRemoval(ctx context.Context, in *app.Internal, configured map[string]inbox.Retention, owner, queue string) (retention.Cause, error) {
 	inForce, err := LimitsInForce(ctx, in, configured, owner, []string{queue})
 	if err != nil {
 		return retention.NotByLimit, err

@@ -18,7 +18,7 @@ import (
 
 // SlowItemFindings reports each unread item for whose filter or template pulls have repeatedly had too little
 // time (PULL-15.14). program is the command line that reaches this inbox.
-func SlowItemFindings(ctx context.Context, in *app.Inbox, program string) (findings []Finding, _ error) {
+func SlowItemFindings(ctx context.Context, in *app.Internal, program string) (findings []Finding, _ error) {
 	states, err := in.States(ctx, slowitem.Prefix)
 	if err != nil || len(states) == 0 {
 		return nil, err
@@ -50,7 +50,7 @@ func SlowItemFindings(ctx context.Context, in *app.Inbox, program string) (findi
 
 // TellOfSlowItems sends one message to each subscriber for whom hooks have begun to leave an item unread (PULL-15.14).
 // skipped is the result of a pull, and program the command line with which its reader reaches this inbox.
-func TellOfSlowItems(ctx context.Context, in *app.Inbox, skipped []app.Skip, program string) error {
+func TellOfSlowItems(ctx context.Context, in *app.Internal, skipped []app.Skip, program string) error {
 	for _, skip := range skipped {
 		states, err := in.States(ctx, slowitem.Prefix+skip.Subscription+"/")
 		if err != nil {
@@ -65,7 +65,7 @@ func TellOfSlowItems(ctx context.Context, in *app.Inbox, skipped []app.Skip, pro
 	return nil
 }
 
-func tellOfSlowItem(ctx context.Context, in *app.Inbox, state inbox.State, program string) error {
+func tellOfSlowItem(ctx context.Context, in *app.Internal, state inbox.State, program string) error {
 	r := slowitem.Parse(state.Data)
 	if !r.IsLasting() || r.Told {
 		return nil

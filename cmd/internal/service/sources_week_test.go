@@ -36,7 +36,7 @@ type week struct {
 	*testing.T
 	random   *rand.Rand
 	now      int64
-	inbox    *app.Inbox
+	inbox    *app.Internal
 	machines [2]*machine
 	running  *machine // nil between runs
 
@@ -98,7 +98,7 @@ func newWeek(t *testing.T, seed uint64) *week {
 		listed: map[int]int{}, received: map[int]int{}, happened: map[string]int{},
 	}
 	var err error
-	if w.inbox, err = app.New(app.Options{Store: w, Clock: w, Expressions: jq.New(), Payloads: payload.New()}); err != nil {
+	if w.inbox, err = app.NewInternal(app.Options{Store: w, Clock: w, Expressions: jq.New(), Payloads: payload.New()}); err != nil {
 		t.Fatal(err)
 	}
 	if err := w.inbox.OpenMailbox(t.Context(), "app"); err != nil {
@@ -161,7 +161,7 @@ func (w *week) run(m *machine, name string) {
 		listed = w.open
 		return w.listIssues(m, &listed) //nolint:contextcheck // the other machine may run meanwhile
 	}
-	withInbox := func(_ context.Context, do func(*app.Inbox) error) error { return do(w.inbox) }
+	withInbox := func(_ context.Context, do func(*app.Internal) error) error { return do(w.inbox) }
 	if _, err := runner.Run(w.Context(), withInbox, true); err == nil {
 		for _, number := range listed {
 			w.listed[number]++

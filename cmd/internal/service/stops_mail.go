@@ -68,7 +68,7 @@ func (s *Service) questionOf(l app.Letter, open []turns.Observed) stops.Question
 	return q
 }
 
-func (r *recentMail) refresh(ctx context.Context, in *app.Inbox) error {
+func (r *recentMail) refresh(ctx context.Context, in *app.Internal) error {
 	version, err := in.Version(ctx)
 	if err != nil || version != nil && version == r.version {
 		return err
@@ -82,7 +82,7 @@ func (r *recentMail) refresh(ctx context.Context, in *app.Inbox) error {
 
 // calledUntil returns the Unix microsecond at which a message was sent, or until which its sender has waited for
 // the answer.
-func (r *recentMail) calledUntil(ctx context.Context, in *app.Inbox, l app.Letter, now int64) int64 {
+func (r *recentMail) calledUntil(ctx context.Context, in *app.Internal, l app.Letter, now int64) int64 {
 	if l.Until == 0 {
 		return time.Unix(l.At, 0).UnixMicro()
 	}
@@ -90,7 +90,7 @@ func (r *recentMail) calledUntil(ctx context.Context, in *app.Inbox, l app.Lette
 }
 
 // openUntil returns the Unix microsecond at which a message was answered or acked, or now if it is open.
-func (r *recentMail) openUntil(ctx context.Context, in *app.Inbox, l app.Letter, now int64) int64 {
+func (r *recentMail) openUntil(ctx context.Context, in *app.Internal, l app.Letter, now int64) int64 {
 	if !l.Done {
 		return now
 	}

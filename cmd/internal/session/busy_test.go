@@ -37,13 +37,13 @@ func (s lockedStore) Update(ctx context.Context, do func(storage.Writer) error) 
 func TestWaitingForTheDatabaseLeavesTheFolderUnlocked(t *testing.T) {
 	d := newDesk(t)
 	store := lockedStore{memory.New().Open(), make(chan struct{}, 3), make(chan struct{})}
-	in, err := app.New(app.Options{
+	in, err := app.NewInternal(app.Options{
 		Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New(),
 		Retention: func(string) inbox.Retention { return inbox.DefaultRetention() },
 	})
 	d.must(err)
 	w := d.start("claude-code", d.clone("app", "me/app", "main"))
-	w.hook.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
+	w.hook.Inbox = func(_ context.Context, do func(*app.Internal) error) error { return do(in) }
 	d.write(d.Database, "it exists")
 	registered := make(chan error)
 	go func() {

@@ -156,7 +156,7 @@ func (c *viewCounter) View(ctx context.Context, fn func(storage.Reader) error) e
 // Rules: SES-18.4
 func TestARestoreDoesNotReadOnceForEachRole(t *testing.T) {
 	d, store := newDesk(t), &viewCounter{Store: memory.New().Open()}
-	in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+	in, err := app.NewInternal(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 	d.must(err)
 	const roles = 50
 	for n := range roles {

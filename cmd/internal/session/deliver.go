@@ -40,7 +40,7 @@ type Delivery struct {
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
 // It then records the hook in the session's record (HOOK-1).
-func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
+func (r *Registry) Deliver(ctx context.Context, in *app.Internal, d *Delivery) (pulled app.Pulled, err error) {
 	d.complete(ctx, in, r.Home)
 	event := d.event()
 
@@ -93,8 +93,8 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 }
 
 // complete adds what the host has not told the hook.
-func (d *Delivery) complete(ctx context.Context, in *app.Inbox, home string) {
-	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
+func (d *Delivery) complete(ctx context.Context, in *app.Internal, home string) {
+	d.Inbox = func(_ context.Context, do func(*app.Internal) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
 	if transcriptOf := d.Host.Sessions.Transcript; transcriptOf != nil {
 		d.Input.Transcript = transcriptOf(home, d.Getenv, d.Input.Conversation)
@@ -105,7 +105,7 @@ func (d *Delivery) complete(ctx context.Context, in *app.Inbox, home string) {
 }
 
 // tell prints a session's mail, after the greeting, the hint and the note about its jobs where those are due.
-func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) (app.Pulled, rules.HookResult, error) {
+func (r *Registry) tell(ctx context.Context, in *app.Internal, d *Delivery, s *Record) (app.Pulled, rules.HookResult, error) {
 	greeting := r.greeting(d, s)
 	if greeting != "" {
 		r.noteGreeting(ctx, s)
@@ -140,7 +140,7 @@ func (d *Delivery) isSessionStart() bool {
 
 // print writes the hook's output. A hook can print only once, so print chooses among a welcome
 // notice, a bare greeting, repeated mail and new mail.
-func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
+func (r *Registry) print(ctx context.Context, in *app.Internal, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
 	greeting += r.mentionUnconfirmed(ctx, in, d, s)
 	notice := ""
 	if d.isSessionStart() && d.Plugin {
@@ -214,7 +214,7 @@ func (d *Delivery) expectsOnlyMail(s *Record) bool {
 
 // welcome returns a line that shows the user how to send mail to a new session. It returns "" if
 // the session's name or role has had mail before (SETUP-10).
-func welcome(ctx context.Context, in *app.Inbox, program string, s *Record) (string, error) {
+func welcome(ctx context.Context, in *app.Internal, program string, s *Record) (string, error) {
 	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.Role, s.Name)); had || err != nil {
 		return "", err
 	}

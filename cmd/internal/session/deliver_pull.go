@@ -24,7 +24,7 @@ var (
 
 // pull prints the greeting followed by the session's new mail. At the end of a turn, it prints only
 // mail that would also wake the session.
-func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
+func (r *Registry) pull(ctx context.Context, in *app.Internal, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	var (
 		mail  = deliveryText{session: s, records: r.Records}
 		bound = map[string]bool{} // the subscriptions that the session is bound to

@@ -70,7 +70,7 @@ func (r *Registry) LastBranch(name string) (branch Upstream, ok bool) {
 func (r *Registry) Waiters() ([]records.WaiterInfo, error) { return r.Records.Waiters() }
 
 // SweepIfDue is like Sweep, but does nothing if a recent sweep has left nothing to do.
-func (r *Registry) SweepIfDue(ctx context.Context, in *app.Inbox) {
+func (r *Registry) SweepIfDue(ctx context.Context, in *app.Internal) {
 	if !r.Records.IsSweepCurrent() {
 		r.Sweep(ctx, in)
 	}

@@ -31,7 +31,7 @@ type Hook struct {
 	Launch  Launch
 	// Inbox opens the inbox if necessary, and calls do with it. Identify uses it only to register a
 	// session.
-	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
+	Inbox func(ctx context.Context, do func(*app.Internal) error) error
 	Waits WaitsFunc // nil if no wait is to keep a job
 
 	NotifiedName string // the setting notify.as

@@ -28,7 +28,7 @@ type Waits struct {
 
 // WaitsFunc finds what a session waits for. Its pushes, questions and reminders count from the Unix second since.
 // It must use the given registry, because a waiter would lose its lock if another one read its file.
-type WaitsFunc func(ctx context.Context, in *app.Inbox, r *Registry, s *Record, since int64) (Waits, error)
+type WaitsFunc func(ctx context.Context, in *app.Internal, r *Registry, s *Record, since int64) (Waits, error)
 
 // jobNote is what an agent must be told about its jobs and its questions. The zero value says nothing.
 type jobNote struct {
@@ -83,7 +83,7 @@ func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker
 }
 
 // isWaiting reports whether an idle session's work goes on, because it waits for something (JOB-2.1).
-func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Record, worker jobs.Worker) (isWaiting bool, _ error) {
+func (r *Registry) isWaiting(ctx context.Context, in *app.Internal, h *Hook, s *Record, worker jobs.Worker) (isWaiting bool, _ error) {
 	if h.Waits == nil {
 		return false, nil
 	}
@@ -102,7 +102,7 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Rec
 }
 
 // reviewWorker is workers.Review, but also makes sure that the agent is nudged only for senders who still wait.
-func (r *Registry) reviewWorker(ctx context.Context, in *app.Inbox, s *Record, state jobs.State) (jobs.Worker, error) {
+func (r *Registry) reviewWorker(ctx context.Context, in *app.Internal, s *Record, state jobs.State) (jobs.Worker, error) {
 	worker, err := workers.Review(ctx, in, r.Records, s, state)
 	if !worker.Has(jobs.NeedsNudge) {
 		return worker, err
@@ -113,7 +113,7 @@ func (r *Registry) reviewWorker(ctx context.Context, in *app.Inbox, s *Record, s
 
 // reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
 // After an error, the hook still has half of its time to deliver mail.
-func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) jobNote {
+func (r *Registry) reviewJobs(ctx context.Context, in *app.Internal, d *Delivery, s *Record, state jobs.State) jobNote {
 	worker := r.Records.Worker(s)
 	if len(worker.Held) > 0 || worker.Has(jobs.NeedsNudge) || state == jobs.AtRest {
 		ctx, cancel := git.HalfTime(ctx)
@@ -139,7 +139,7 @@ func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s
 
 // reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
 // wait, so a session without one has come to rest in any case.
-func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) jobNote {
+func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Internal, d *Delivery, s *Record) jobNote {
 	worker, err := r.dropSettledQuestions(ctx, in, s, r.Records.Worker(s))
 	r.warn(d, s, err)
 	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
@@ -167,7 +167,7 @@ type workTimes struct {
 
 // reviewJobs looks after the jobs of the waiter's session. An error only goes into the history, so that mail
 // still wakes the session.
-func (w *Waiter) reviewJobs(ctx context.Context, in *app.Inbox) {
+func (w *Waiter) reviewJobs(ctx context.Context, in *app.Internal) {
 	var err error
 	w.worker, err = w.registry.dropSettledQuestions(ctx, in, w.session, w.registry.Records.Worker(w.session))
 	w.recordError(err)
@@ -183,7 +183,7 @@ func (w *Waiter) reviewJobs(ctx context.Context, in *app.Inbox) {
 
 // observeState returns what the session is doing. It is at rest once it has neither worked nor waited for
 // anything for as long as SEE-4.16 demands, which also bridges the time between a wake-up and its turn.
-func (w *Waiter) observeState(ctx context.Context, in *app.Inbox) (state jobs.State, err error) {
+func (w *Waiter) observeState(ctx context.Context, in *app.Internal) (state jobs.State, err error) {
 	r, s, now, times := w.registry, w.session, w.hook.Now(), &w.workTimes
 	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true}, now)
 	if reason := rules.Stoppage(facts).Reason; reason != "" && reason != rules.Dialog {
@@ -218,7 +218,7 @@ func (w *Waiter) allowanceFor(sub inbox.Subscription, now int64) jobs.Allowance 
 
 // freeJobsOfEndedSessions closes the sessions whose hosts have ended, if the waiter's own session could take
 // their jobs. A host may end without a hook, and take its waiter with it (JOB-3.2).
-func (w *Waiter) freeJobsOfEndedSessions(ctx context.Context, in *app.Inbox) {
+func (w *Waiter) freeJobsOfEndedSessions(ctx context.Context, in *app.Internal) {
 	if w.readsJobs {
 		w.registry.SweepIfDue(ctx, in)
 	}

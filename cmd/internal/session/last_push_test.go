@@ -244,7 +244,7 @@ func TestAnUnseenPushIsNotWatchedOnceItsHostIsUnwatched(t *testing.T) {
 func TestThePollerWaitsTwoHoursForADatabaseThatCannotCloseTheLastSession(t *testing.T) {
 	d, store := newDesk(t), &fillableStore{Store: memory.New().Open()}
 	var err error
-	d.inbox, err = app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
+	d.inbox, err = app.NewInternal(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
 	d.must(err)
 	w, _ := d.shipping()
 	w.kill()

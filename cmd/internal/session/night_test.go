@@ -42,14 +42,14 @@ func (c *clock) catchUp() {
 type night struct {
 	*testing.T
 	clock *clock
-	inbox *app.Inbox
+	inbox *app.Internal
 	texts []string // of the wake-ups
 }
 
 func newNight(t *testing.T) *night {
 	n := &night{T: t, clock: &clock{now: time.Date(2026, 12, 16, 22, 0, 0, 0, time.UTC)}}
 	var err error
-	n.inbox, err = app.New(app.Options{
+	n.inbox, err = app.NewInternal(app.Options{
 		Store: memory.New().Open(), Clock: n.clock, Expressions: jq.New(), Payloads: payload.New(),
 		Retention: func(string) inbox.Retention { return inbox.DefaultRetention() },
 	})

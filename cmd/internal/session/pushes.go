@@ -22,7 +22,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	if s != nil && r.ownsConversation(h, s) {
 		trackErr = r.Turns.TrackSubagents(ctx, h.ForTurns(), s)
 		if r.Records.Worker(s).Holds(jobs.InHand, jobs.NeedsNudge, jobs.WasNudged) {
-			trackErr = errors.Join(trackErr, h.Inbox(ctx, func(in *app.Inbox) error {
+			trackErr = errors.Join(trackErr, h.Inbox(ctx, func(in *app.Internal) error {
 				_, err := workers.Review(ctx, in, r.Records, s, jobs.AtWork)
 				return err
 			}))
@@ -39,7 +39,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	if call == nil {
 		return err
 	}
-	err = errors.Join(err, h.Inbox(ctx, func(in *app.Inbox) error { return pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call) }))
+	err = errors.Join(err, h.Inbox(ctx, func(in *app.Internal) error { return pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call) }))
 
 	if s.Polled() {
 		(&Keeper{Launch: h.Launch, registry: r}).tendPoller(ctx, false)
@@ -93,7 +93,7 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnConti
 // followPushes records where the session has worked since the previous hook, finds its pushes, and
 // subscribes it to the pushed branches that have news. It uses at most half of the hook's remaining
 // time. If the poller runs, followPushes leaves to it whatever can wait for its next round.
-func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
+func (r *Registry) followPushes(ctx context.Context, in *app.Internal, d *Delivery, s *Record) error {
 	if len(s.Recipes) == 0 {
 		return nil
 	}
@@ -129,7 +129,7 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 // PushFinder returns the function that the poller calls at the start of each round. That function
 // assigns new pushes to the open and the closing sessions, and asks the servers about their
 // candidates, the pushes that are not confirmed yet. Whatever fails is tried again in the next round.
-func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
+func (r *Registry) PushFinder(in *app.Internal) func(context.Context, pushes.QueryHead) {
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.QueryHead) {
 		// A session whose host has just ended is included, because it may have the strongest evidence.
@@ -143,7 +143,7 @@ func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryH
 
 // FindPushes assigns to the open sessions the pushes that git has logged since the last search. It asks
 // no server. Whatever fails is left to the poller's next round.
-func (r *Registry) FindPushes(ctx context.Context, in *app.Inbox) {
+func (r *Registry) FindPushes(ctx context.Context, in *app.Internal) {
 	_ = pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, pushes.InThisContainer(r.Records.Sessions())...)
 }
 
@@ -151,7 +151,7 @@ func (r *Registry) FindPushes(ctx context.Context, in *app.Inbox) {
 const searchEvery = 15 * time.Second
 
 // findPushes finds the pushes that no hook has seen, such as those of the user.
-func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
+func (w *Waiter) findPushes(ctx context.Context, in *app.Internal) {
 	now := w.hook.Now()
 	if len(w.session.Recipes) == 0 || now.Sub(w.lastPushSearch).Abs() < searchEvery {
 		return

@@ -78,7 +78,7 @@ func TestNobodyIsRemindedOfASenderWhoDoesNotWait(t *testing.T) {
 func TestTheReminderOfAQuestionWaitsUntilTheAgentRests(t *testing.T) {
 	begin := func(t *testing.T) (*window, func()) {
 		w, giveUp := withQuestion(t)
-		w.hook.Waits = func(context.Context, *app.Inbox, *Registry, *Record, int64) (Waits, error) {
+		w.hook.Waits = func(context.Context, *app.Internal, *Registry, *Record, int64) (Waits, error) {
 			return Waits{GoesOn: true}, nil
 		}
 		w.isEmpty(w.woken())

@@ -90,13 +90,13 @@ func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment) r
 }
 
 // settle stores the verdicts at a moment, makes the inbox agree with them, and returns the saved mail.
-func (r *Registry) settle(ctx context.Context, in *app.Inbox, s *Record, m receipts.Moment) receipts.Mail {
+func (r *Registry) settle(ctx context.Context, in *app.Internal, s *Record, m receipts.Moment) receipts.Mail {
 	mail := r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return r.judgeMail(s, mail, m) })
 	return r.updateInbox(ctx, in, s, mail)
 }
 
 // settleIfChanged is settle for a moment without a hook. Such moments keep coming, so it writes only what is new.
-func (r *Registry) settleIfChanged(ctx context.Context, in *app.Inbox, s *Record, m receipts.Moment) receipts.Mail {
+func (r *Registry) settleIfChanged(ctx context.Context, in *app.Internal, s *Record, m receipts.Moment) receipts.Mail {
 	mail := r.Records.SavedMail(s)
 	if len(mail) == 0 || m.Occasion == receipts.AtRest && r.mayBeAtWork(s) {
 		return mail
@@ -114,7 +114,7 @@ func (r *Registry) mayBeAtWork(s *Record) bool {
 }
 
 // takeReceipts settles the saved mail in a hook, and notes in d what that hook must do about it.
-func (r *Registry) takeReceipts(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
+func (r *Registry) takeReceipts(ctx context.Context, in *app.Internal, d *Delivery, s *Record) {
 	if !savesMail(s) || d.Input.Subagent {
 		return
 	}

@@ -185,7 +185,7 @@ func TestMailOfAKilledHookComesOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, store := newDesk(t), &dyingStore{Store: memory.New().Open()}
-			in, err := app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
+			in, err := app.NewInternal(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
 			d.must(err)
 			d.use(in)
 			session := d.talk()
@@ -231,7 +231,7 @@ func (s *observedStore) Update(ctx context.Context, fn func(storage.Writer) erro
 // Rules: RCPT-1.1
 func TestMailKeepsItsReceiptIfSavingFailsOnce(t *testing.T) {
 	d, store := newDesk(t), &observedStore{Store: memory.New().Open(), afterCommit: func() {}}
-	in, err := app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
+	in, err := app.NewInternal(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
 	d.must(err)
 	d.use(in)
 	session := d.talk()

@@ -31,7 +31,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
 	}
 
-	err = h.Inbox(ctx, func(in *app.Inbox) error {
+	err = h.Inbox(ctx, func(in *app.Internal) error {
 		// This call may have to connect to a server, so it comes before LockNames, which makes
 		// other new sessions wait.
 		now, err := in.Now(ctx)
@@ -63,7 +63,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 // [rules.KnownSessions.Enter] needs, and returns its session. If an open session has switched to
 // this conversation, enter also saves the record of the previous conversation, carries its work
 // journal over, and frees its jobs. It runs under the store's lock.
-func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.KnownSessions, a rules.Arrival) (_ *Record, err error) {
+func (r *Registry) enter(ctx context.Context, in *app.Internal, h *Hook, set *rules.KnownSessions, a rules.Arrival) (_ *Record, err error) {
 	var left Record
 	known := set.InProcessOf(&a)
 	if known != nil {
@@ -114,7 +114,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 
 // End closes the session of a hook, because its host is about to exit or its app has unloaded the
 // conversation.
-func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
+func (r *Registry) End(ctx context.Context, in *app.Internal, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.observeSession(h))
 	}

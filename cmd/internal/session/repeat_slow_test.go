@@ -44,7 +44,7 @@ func (f stallingFilter) Match(ctx context.Context, doc ports.Document) (bool, er
 func TestOvertakenMailWithASlowFilterHoldsUpNoOtherMail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, isBusy := newDesk(t), false
-		in, err := app.New(app.Options{Store: memory.New().Open(), Clock: d.clock, Expressions: stallingFilters{jq.New(), &isBusy}, Payloads: payload.New()})
+		in, err := app.NewInternal(app.Options{Store: memory.New().Open(), Clock: d.clock, Expressions: stallingFilters{jq.New(), &isBusy}, Payloads: payload.New()})
 		d.must(err)
 		d.use(in)
 

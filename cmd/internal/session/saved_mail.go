@@ -89,7 +89,7 @@ type outputPull struct {
 
 // pullAndSave runs a pull, and saves the ids of its output before it commits. So a process that is killed leaves the items
 // unread, saved or both (RCPT-1.1). If saving fails, it tries once more after the commit.
-func (r *Registry) pullAndSave(ctx context.Context, in *app.Inbox, mail *deliveryText, p outputPull) (app.Pulled, error) {
+func (r *Registry) pullAndSave(ctx context.Context, in *app.Internal, mail *deliveryText, p outputPull) (app.Pulled, error) {
 	var unsaved receipts.Mail
 	save := func() {
 		_, isStored := r.tryEditSavedMail(ctx, mail.session, func(saved receipts.Mail) receipts.Mail {

@@ -74,7 +74,7 @@ func TestAMissingWaiterNotifiesIfASourceWaitsForIt(t *testing.T) {
 	}
 }
 
-func (d desk) withInbox(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) }
+func (d desk) withInbox(_ context.Context, do func(*app.Internal) error) error { return do(d.inbox) }
 
 // Rules: SRC-5.2, SRC-5.5
 func TestARunFailsWithoutItsDatabaseOrItsEntry(t *testing.T) {
@@ -84,7 +84,7 @@ func TestARunFailsWithoutItsDatabaseOrItsEntry(t *testing.T) {
 	d.Sources.ReadFile = func() source.File { return file }
 	runner, err := d.Sources.Runner("issues", nil)
 	d.must(err)
-	_, err = runner.Run(t.Context(), func(context.Context, func(*app.Inbox) error) error { return errors.New("no database") }, true)
+	_, err = runner.Run(t.Context(), func(context.Context, func(*app.Internal) error) error { return errors.New("no database") }, true)
 	if runs := d.Records.SourceSchedule().Of("issues"); err == nil || runs.Error != "no database" || runs.IsDue(time.Now().Unix()) {
 		t.Errorf("%v: %+v", err, runs)
 	}

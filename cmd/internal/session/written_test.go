@@ -33,7 +33,7 @@ func TestAWaiterWritesMailOnceThoughCommitsFail(t *testing.T) {
 	for _, later := range []string{"", "second letter"} {
 		n, store := newNight(t), &fillableStore{Store: memory.New().Open()}
 		var err error
-		n.inbox, err = app.New(app.Options{Store: store, Clock: n.clock, Expressions: jq.New(), Payloads: payload.New()})
+		n.inbox, err = app.NewInternal(app.Options{Store: store, Clock: n.clock, Expressions: jq.New(), Payloads: payload.New()})
 		n.must(err)
 		n.must(n.inbox.OpenMailbox(t.Context(), "fixer"))
 		n.publish("mail:fixer", "first letter")

@@ -123,7 +123,7 @@ func (o *Outcome) wakesAtStart() bool {
 }
 
 // folderStem returns the prefix of session names, such as app in app.claude, that
-// [app.Inbox.ReserveFolder] would give a folder. It reserves nothing. user is the user's id in the
+// [app.Internal.ReserveFolder] would give a folder. It reserves nothing. user is the user's id in the
 // session records. If the database cannot be read, it returns the first choice, which is based on
 // the folder's name alone.
 func (d Deps) folderStem(ctx context.Context, folder, user string) string {

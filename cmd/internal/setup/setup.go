@@ -96,9 +96,9 @@ type Database interface {
 	RestartPoller(ctx context.Context) error
 
 	WithStore(ctx context.Context, path string, warn func(string), do func(service.Store) error) error
-	WithInbox(ctx context.Context, do func(*app.Inbox) error) error
+	WithInbox(ctx context.Context, do func(*app.Internal) error) error
 	WithService(ctx context.Context, mode service.Mode, do func(*service.Service) error) error
-	Inbox(store storage.Store, configuration config.Config) (*app.Inbox, error)
+	Inbox(store storage.Store, configuration config.Config) (*app.Internal, error)
 	// Exists reports whether the database that was opened last has been created.
 	Exists(ctx context.Context) (bool, error)
 	Sessions() *session.Registry

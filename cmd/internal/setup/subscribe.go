@@ -38,7 +38,7 @@ func (plan *Plan) subscriptionFor(ctx context.Context, h settings.Settings) (Sub
 		return Subscription{}, err
 	}
 	var bindings []app.BindingStatus
-	err := plan.deps.Database.WithInbox(ctx, func(in *app.Inbox) (err error) {
+	err := plan.deps.Database.WithInbox(ctx, func(in *app.Internal) (err error) {
 		bindings, err = in.Status(ctx)
 		return err
 	})
@@ -119,7 +119,7 @@ func (plan *Plan) subscribe(ctx context.Context, o *Outcome) error {
 		return err
 	}
 
-	return db.WithInbox(ctx, func(in *app.Inbox) (err error) {
+	return db.WithInbox(ctx, func(in *app.Internal) (err error) {
 		if err = in.OpenMailbox(ctx, r.Role); err == nil {
 			o.Inherits, err = inheritHostMail(ctx, in, o.HostPlan)
 		}
@@ -151,7 +151,7 @@ func joinOrCreate(ctx context.Context, s *service.Service, sub Subscription) (*s
 // the plugin, sessions received mail under that name, and nobody would read it once the hook
 // replaces the plugin (SETUP-10). The role and the host's name share one position, because the
 // plugin may deliver again later. inherits is false if neither the plugin nor that mailbox exists.
-func inheritHostMail(ctx context.Context, in *app.Inbox, p *HostPlan) (inherits bool, err error) {
+func inheritHostMail(ctx context.Context, in *app.Internal, p *HostPlan) (inherits bool, err error) {
 	mailbox, err := inbox.Mailbox(p.Host.Name)
 	if err != nil || p.Role == p.Host.Name || p.Role == "" {
 		return false, err

@@ -136,7 +136,7 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 
 	// The store calls this under its write lock too, so the job cannot start in between.
 	approve := func(jobs []progress.Target) error { return f.require(cancelQuestion(jobs[0])) }
-	jobs, err := app.InternalOf(s.Inbox).CancelJobs(ctx, []int64{f.item}, approve)
+	jobs, err := s.Inbox.CancelJobs(ctx, []int64{f.item}, approve)
 	if err != nil {
 		return notice{}, err
 	}

@@ -42,7 +42,7 @@ type rig struct {
 	*testing.T
 	clock  *clock
 	store  *memory.Store
-	inbox  *app.Inbox
+	inbox  *app.Internal
 	prompt *outbox.Service
 	page   *server
 	url    string

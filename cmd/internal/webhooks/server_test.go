@@ -33,7 +33,7 @@ const secret = "s3cret"
 // site is a receiver on the reference store.
 type site struct {
 	*testing.T
-	inbox *app.Inbox
+	inbox *app.Internal
 	deps  netprogram.ListenDeps
 	http.Handler
 }

@@ -20,7 +20,7 @@ type Opener func(ctx context.Context) (storage.Store, error)
 type Site struct {
 	open   Opener
 	store  storage.Store
-	inbox  *app.Inbox
+	inbox  *app.Internal
 	clock  *clock
 	engine *engine
 	limits inbox.Retention
@@ -45,7 +45,7 @@ func (s *Site) reopen(ctx context.Context) error {
 		return err
 	}
 	s.store = store
-	s.inbox, err = app.New(app.Options{
+	s.inbox, err = app.NewInternal(app.Options{
 		Store: store, Clock: s.clock, Expressions: s.engine, Payloads: payload.New(),
 		Retention: func(string) inbox.Retention { return s.limits },
 		Owner:     func() string { return "site" }, // the default names the program, which differs between the drivers

@@ -29,7 +29,7 @@ func (*clock) Elapsed() time.Duration { return 0 }
 
 // site is an inbox whose subscription "s" reads the queue "q". Pulls use the subscriber "script".
 type site struct {
-	*app.Inbox
+	*app.Internal
 	t      *testing.T
 	store  storage.Store
 	clock  *clock
@@ -45,12 +45,12 @@ func newSite(t *testing.T, store storage.Store) *site {
 }
 
 func (s *site) open(store storage.Store) {
-	in, err := app.New(app.Options{
+	in, err := app.NewInternal(app.Options{
 		Store: store, Clock: s.clock, Expressions: jq.New(), Payloads: payload.New(), Log: slog.New(slog.DiscardHandler),
 		Retention: func(string) inbox.Retention { return s.limits },
 	})
 	s.must(nil, err)
-	s.Inbox, s.store = in, store
+	s.Internal, s.store = in, store
 }
 
 // must ends the test if a call with one result has failed.

@@ -27,7 +27,7 @@ type scene struct {
 	path   string
 	plan   *faultdrv.Plan
 	store  *sqlstore.Store
-	inbox  *app.Inbox
+	inbox  *app.Internal
 	ledger ledger
 	struck string // the operation that failed
 }
@@ -75,7 +75,7 @@ func (sc *scene) start() {
 	var err error
 	sc.store, err = sc.faulty.open(sc.Context(), sc.plan, sc.path, sqlstore.Options{Expressions: engine})
 	sc.must("opening", err)
-	sc.inbox, err = app.New(app.Options{
+	sc.inbox, err = app.NewInternal(app.Options{
 		Store: sc.store, Expressions: engine, Payloads: payload.New(), Clock: stopped{&sc.ledger.now, time.Now()},
 		Retention: func(queue string) inbox.Retention {
 			if queue == "ring" {

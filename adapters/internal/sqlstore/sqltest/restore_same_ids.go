@@ -33,8 +33,8 @@ func (e *early) Update(ctx context.Context, fn func(storage.Writer) error) error
 // Rules: CARE-3.8
 func testRestoreSameIDs(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
-	inboxOn := func(store storage.Store) *app.Inbox {
-		in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+	inboxOn := func(store storage.Store) *app.Internal {
+		in, err := app.NewInternal(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 		must(t, err)
 		return in
 	}

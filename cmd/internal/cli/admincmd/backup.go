@@ -33,7 +33,7 @@ as it was, the copy is kept under another name, and the exit code is 1.`,
 			if err != nil {
 				return err
 			}
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Internal) error {
 				var done storage.Backup
 				err := cancelOnSignal(cmd.Context(), env, func(ctx context.Context) (err error) {
 					done, err = in.Backup(ctx, path, force)

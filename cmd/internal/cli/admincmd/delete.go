@@ -34,7 +34,7 @@ copying the file.`,
 			if err := inbox.CheckSubscription(args[0]); err != nil {
 				return err
 			}
-			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithExisting(cmd.Context(), func(in *app.Internal) error {
 				if err := requireSubscription(cmd.Context(), env, in, args[0]); err != nil {
 					return err
 				}
@@ -60,7 +60,7 @@ copying the file.`,
 
 // requireSubscription returns an error if a subscription does not exist, so that nobody is asked about it
 // (SURE-5).
-func requireSubscription(ctx context.Context, env *cli.Env, in *app.Inbox, name string) error {
+func requireSubscription(ctx context.Context, env *cli.Env, in *app.Internal, name string) error {
 	if _, exists, err := in.Subscription(ctx, name); err != nil || exists {
 		return err
 	}

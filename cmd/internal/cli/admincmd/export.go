@@ -66,7 +66,7 @@ The file is readable only by its owner. Replacing an existing file requires
 
 // exportSource is a database that is being exported. Its outbox is only counted.
 type exportSource struct {
-	inbox  *app.Inbox
+	inbox  *app.Internal
 	outbox service.OutboxView
 }
 

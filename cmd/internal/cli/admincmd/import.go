@@ -36,7 +36,7 @@ scheduled items are skipped and counted on standard error.`,
 				return err
 			}
 			defer source.Close()
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Internal) error {
 				return importFrom(cmd.Context(), env, in, source, items)
 			})
 		},
@@ -48,7 +48,7 @@ scheduled items are skipped and counted on standard error.`,
 
 // importFrom imports an export and prints the result. If items is set, it only publishes the items,
 // under new ids.
-func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.ReadSeeker, items bool) error {
+func importFrom(ctx context.Context, env *cli.Env, in *app.Internal, source io.ReadSeeker, items bool) error {
 	if !items {
 		done, err := in.Import(ctx, source)
 		if err != nil {

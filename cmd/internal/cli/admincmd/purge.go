@@ -53,7 +53,7 @@ copying the file.`,
 			if err != nil {
 				return err
 			}
-			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithExisting(cmd.Context(), func(in *app.Internal) error {
 				if flags.dryRun {
 					return printPurgePlan(cmd.Context(), env, in, request)
 				}
@@ -97,7 +97,7 @@ type purgedJSON struct {
 }
 
 // printPurgePlan prints what a purge would delete, for --dry-run.
-func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge) error {
+func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Internal, request app.Purge) error {
 	plan, err := in.PlanPurge(ctx, request)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request ap
 
 // purge asks for confirmation, deletes the items, and prints the counts. It also prints them after
 // an error, if something was deleted.
-func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, yes bool) error {
+func purge(ctx context.Context, env *cli.Env, in *app.Internal, request app.Purge, yes bool) error {
 	if !yes {
 		plan, err := in.PlanPurge(ctx, request)
 		if err != nil {
@@ -166,7 +166,7 @@ func printPurged(env *cli.Env, queue string, done app.Purged) {
 }
 
 // noteIfNoQueue prints a note if a plan is empty because its queue does not exist, and reports whether it did.
-func noteIfNoQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, plan app.PurgePlan) bool {
+func noteIfNoQueue(ctx context.Context, env *cli.Env, in *app.Internal, queue string, plan app.PurgePlan) bool {
 	return plan.Items == 0 && plan.Scheduled == 0 && env.NoteIfQueueMissing(ctx, in, queue)
 }
 

@@ -37,7 +37,7 @@ a verifier first checks whether they arrived.`,
 			if err != nil {
 				return err
 			}
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Internal) error {
 				if err := env.Confirm(yes, "put %s in the place of everything in %s?", path, env.Database); err != nil {
 					return err
 				}
@@ -71,7 +71,7 @@ a verifier first checks whether they arrived.`,
 
 // resyncSessions updates the records of sessions after a restore or an import has replaced the
 // inbox's content. If that fails, it prints a note, and the command still succeeds.
-func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
+func resyncSessions(ctx context.Context, env *cli.Env, in *app.Internal) {
 	if err := env.Sessions().AfterRestore(ctx, in); err != nil {
 		env.Note("sessions may not get their old names back: %v", err)
 	}

@@ -45,9 +45,9 @@ In piped output and with --json, max_age is in seconds, and 0 means no limit.`,
 				if len(args) == 0 {
 					return cli.Usage("run tundish retention QUEUE --forget OWNER", "--forget needs a queue")
 				}
-				return env.WithExisting(ctx, func(in *app.Inbox) error { return in.ForgetLimit(ctx, args[0], owner) })
+				return env.WithExisting(ctx, func(in *app.Internal) error { return in.ForgetLimit(ctx, args[0], owner) })
 			}
-			return env.ReadInbox(ctx, func(in *app.Inbox) error {
+			return env.ReadInbox(ctx, func(in *app.Internal) error {
 				if all || env.Tabular() && len(args) > 0 {
 					return printLimitsInForce(ctx, env, in, args)
 				}
@@ -95,7 +95,7 @@ func limitWords(l inbox.HeldLimit) (items, age string) {
 }
 
 // printLimitsInForce prints all limits of the named queue, or of all queues (ASK-6).
-func printLimitsInForce(ctx context.Context, env *cli.Env, in *app.Inbox, queues []string) error {
+func printLimitsInForce(ctx context.Context, env *cli.Env, in *app.Internal, queues []string) error {
 	settings, _, err := env.Configuration()
 	if err != nil {
 		return err

@@ -25,7 +25,7 @@ holds it for more than five seconds, the command reports that and exits 1.`,
 		Example: "  tundish vacuum\n  tundish vacuum --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Internal) error {
 				if address.Is(env.Database) {
 					env.Note("there is nothing to do: the server compacts the database by itself")
 					return nil

@@ -23,7 +23,7 @@ func completeOpenMessages(env *cli.Env) cobra.CompletionFunc {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		var letters []app.Letter
-		_ = env.WithInbox(cmd.Context(), func(in *app.Inbox) (err error) { // a completion cannot print an error
+		_ = env.WithInbox(cmd.Context(), func(in *app.Internal) (err error) { // a completion cannot print an error
 			letters, _, err = in.OpenMail(cmd.Context(), app.OpenMail{To: cli.Person(env.Getenv(host.NameVariable)), Limit: maxCompletedMessages})
 			return err
 		})

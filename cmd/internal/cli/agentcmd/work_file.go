@@ -61,7 +61,7 @@ func otherFlags(cmd *cobra.Command) (words []string) {
 
 // listTasks prints each task of the file with its state and its job (TASK-4).
 func listTasks(ctx context.Context, env *cli.Env, options runner.Options) error {
-	return env.WithInbox(ctx, func(in *app.Inbox) error {
+	return env.WithInbox(ctx, func(in *app.Internal) error {
 		plan, err := runner.DryRun(ctx, in, options)
 		table := cli.Table{Head: []string{"STATE", "JOB", "TASK"}, Prose: []int{2}}
 		for _, step := range plan {

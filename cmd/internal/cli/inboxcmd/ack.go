@@ -55,7 +55,7 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 			if err != nil {
 				return err
 			}
-			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Internal) error {
 				return ack(cmd.Context(), env, in, request)
 			})
 		},
@@ -106,7 +106,7 @@ func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.
 	return request, err
 }
 
-func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
+func ack(ctx context.Context, env *cli.Env, in *app.Internal, request app.AckMany) error {
 	done, err := service.Ack(ctx, in, env.Caller(), request)
 	for _, one := range done { // these are acked, even if a later batch failed
 		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: one.Owner}, "acked %d\n", one.Item)

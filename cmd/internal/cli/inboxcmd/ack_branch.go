@@ -42,7 +42,7 @@ func setAside(ctx context.Context, env *cli.Env, branch string, isAside bool) er
 }
 
 // withAdviceToSetAside adds to the error of a person who has tried to ack an agent's news of a branch.
-func withAdviceToSetAside(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany, failure error) error {
+func withAdviceToSetAside(ctx context.Context, env *cli.Env, in *app.Internal, request app.AckMany, failure error) error {
 	isForPerson := env.IsSurelyForPerson()
 	if !isForPerson || domain.CodeOf(failure) != domain.NotFound || len(request.Items) != 1 {
 		return failure

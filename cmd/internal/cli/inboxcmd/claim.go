@@ -60,8 +60,8 @@ func checkNoText(cmd *cobra.Command, args []string) error {
 
 // WithCheckedTags opens an existing database and calls do with its inbox. It first checks that each
 // item that was given as a tag, such as [ci#17], is in the queue that the tag names.
-func WithCheckedTags(ctx context.Context, env *cli.Env, tags Tags, do func(*app.Inbox) error) error {
-	return env.WithExisting(ctx, func(in *app.Inbox) error {
+func WithCheckedTags(ctx context.Context, env *cli.Env, tags Tags, do func(*app.Internal) error) error {
+	return env.WithExisting(ctx, func(in *app.Internal) error {
 		if err := tags.Check(ctx, in); err != nil {
 			return err
 		}

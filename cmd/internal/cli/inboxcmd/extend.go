@@ -37,7 +37,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 			if request.Lease, err = parseDurationFlag("lease", lease); err != nil {
 				return err
 			}
-			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Internal) error {
 				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Extended, error) { return in.Extend(cmd.Context(), request) })
 				if err != nil {
 					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Extended: new(false)})

@@ -58,7 +58,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 			}
 
 			notesCut := !cmd.Flags().Changed("limit") && !isNoteParsed(env)
-			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.ReadInbox(cmd.Context(), func(in *app.Internal) error {
 				if flags.scheduled {
 					if notesCut {
 						defer noteIfMoreScheduled(cmd.Context(), env, in, request)
@@ -129,7 +129,7 @@ func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string)
 	return request, err
 }
 
-func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
+func listQueues(ctx context.Context, env *cli.Env, in *app.Internal) error {
 	queues, err := in.Queues(ctx)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 // (ASK-3).
 type itemList struct {
 	env     *cli.Env
-	in      *app.Inbox
+	in      *app.Internal
 	isTable bool
 
 	pending      []app.ItemView // of one queue; their deliveries are read together
@@ -36,7 +36,7 @@ const (
 
 // listItems lists the items that a request selects. It infers a missing queue or subscription (ASK-4). If notesCut
 // is set, a note says when the limit has left out items.
-func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List, notesCut bool) error {
+func listItems(ctx context.Context, env *cli.Env, in *app.Internal, request app.List, notesCut bool) error {
 	requests, err := service.CompleteList(ctx, in, request)
 	if errors.Is(err, service.ErrNoSubscription) {
 		err = newNoSubscriptionError(ctx, env, in, request.Subscription)
@@ -74,7 +74,7 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 }
 
 // noteScheduled says if a queue has scheduled items, which a list leaves out until they are due.
-func noteScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) {
+func noteScheduled(ctx context.Context, env *cli.Env, in *app.Internal, queue string) {
 	if next, _ := in.ListScheduled(ctx, queue, 1); len(next) > 0 { // after an error there is simply no note
 		_ = env.Flush() // so that the note follows the list; the command's last flush reports an error
 		env.Note("the next scheduled item is due %s; %s lists those",
@@ -89,7 +89,7 @@ func noteCutList(env *cli.Env, which string, limit int64) {
 }
 
 // hasOlder reports whether a request would select an item before oldest if its limit were higher.
-func hasOlder(ctx context.Context, in *app.Inbox, request app.List, oldest int64) (found bool) {
+func hasOlder(ctx context.Context, in *app.Internal, request app.List, oldest int64) (found bool) {
 	request.Limit++
 	_ = in.List(ctx, request, func(item app.ItemView) error { // after an error there is simply no note
 		found = item.ID < oldest
@@ -193,7 +193,7 @@ func (t *jobTable) table(namesSubscription bool) cli.Table {
 }
 
 // noteIfMoreScheduled notes that --limit has left out scheduled items.
-func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) {
+func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Internal, request app.List) {
 	if waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit+1); err == nil && int64(len(waiting)) > request.Limit {
 		noteCutList(env, "next", request.Limit)
 	}

@@ -37,7 +37,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 					return err
 				}
 			}
-			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Internal) error {
 				done, err := service.Nack(cmd.Context(), in, env.Caller(), request)
 				if err != nil {
 					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})

@@ -117,7 +117,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		// This hook does not set env.KeepLog: no mail is lost if the host kills it during a checkpoint.
-		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
+		return env.WithInbox(cmd.Context(), func(in *app.Internal) error { return env.Sessions().End(ctx, in, &hook) })
 	}
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
@@ -133,7 +133,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if mayBeginTurnOrSession(h, event, hook.Input) {
 		env.PutOnShellPath(h)
 	}
-	_, err = withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+	_, err = withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Internal) (app.Pulled, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		hook.NotifiedName = settings.Notify.As
 		pulled, err := env.Sessions().Deliver(ctx, in, &session.Delivery{

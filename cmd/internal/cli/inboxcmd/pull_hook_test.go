@@ -97,8 +97,8 @@ func (d *desk) run(t interface{ Fatal(...any) }, input string, args ...string) (
 	return code, string(out), string(told)
 }
 
-func (d *desk) inbox(t interface{ Fatal(...any) }) *app.Inbox {
-	in, err := app.New(app.Options{
+func (d *desk) inbox(t interface{ Fatal(...any) }) *app.Internal {
+	in, err := app.NewInternal(app.Options{
 		Store: d.place.Open(), Clock: timer{}, Expressions: jq.New(), Payloads: payload.New(),
 		Retention: func(string) inbox.Retention { return inbox.DefaultRetention() },
 	})

@@ -76,7 +76,7 @@ func withPullForm(env *cli.Env, request app.Pull, how reading) (_ app.Pull, note
 }
 
 // withPeekForm is withPullForm for a peek, which hands over no items.
-func withPeekForm(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pull) app.Pull {
+func withPeekForm(ctx context.Context, env *cli.Env, in *app.Internal, request app.Pull) app.Pull {
 	if env.Tabular() {
 		request.Form = newScreenForm(env, true).render
 	}

@@ -22,12 +22,12 @@ func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err err
 	ctx := cmd.Context()
 	if request.Due && !cmd.Flags().Changed("as") {
 		env.Note("No mail for %s yet.", request.Subscriber)
-		return env.WithInbox(ctx, func(*app.Inbox) error { return env.NoteAbsent(ctx) })
+		return env.WithInbox(ctx, func(*app.Internal) error { return env.NoteAbsent(ctx) })
 	}
 
 	absent := false
 	var names []string
-	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no hint
+	_ = env.WithInbox(ctx, func(in *app.Internal) error { // without names there is no hint
 		absent = env.Absent(ctx)
 		if absent || !request.Due {
 			return nil

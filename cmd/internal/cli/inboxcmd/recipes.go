@@ -182,7 +182,7 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 // freeName returns the name under which to subscribe. A default name from --here may already belong
 // to a subscription for another repository or clone. In that case freeName adds the repository to
 // the name, and then a number if necessary.
-func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string, error) {
+func (n *subscriptionName) freeName(ctx context.Context, in *app.Internal) (string, error) {
 	if n.repository == "" || n.isExplicit {
 		return n.name, nil
 	}

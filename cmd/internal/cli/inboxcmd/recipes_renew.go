@@ -25,7 +25,7 @@ func checkRenew(flags *pflag.FlagSet) error {
 
 // renewedRules returns a subscription's rules with the current version of its recipe (REC-6). It
 // returns nil if the subscription does not exist, which Subscribe then reports.
-func renewedRules(ctx context.Context, in *app.Inbox, name string) (*inbox.Rules, error) {
+func renewedRules(ctx context.Context, in *app.Internal, name string) (*inbox.Rules, error) {
 	all, err := in.Overview(ctx)
 	for _, sub := range all.Subscriptions {
 		if sub.Subscription != name {

@@ -50,7 +50,7 @@ func (f *TimeFlags) Parse(env *cli.Env, cmd *cobra.Command) (release, expires in
 
 // DescribeTimes returns how a terminal confirms the times of what was just stored, such as ", due Jan 2 17:00 CET (in 3
 // hours)". It returns "" if no time was given, or if the output is for a program (TIME-1).
-func DescribeTimes(ctx context.Context, env *cli.Env, in *app.Inbox, release, expires inbox.When) (text string) {
+func DescribeTimes(ctx context.Context, env *cli.Env, in *app.Internal, release, expires inbox.When) (text string) {
 	if hasTimes := release != (inbox.When{}) || expires != (inbox.When{}); !hasTimes || !env.Tabular() {
 		return ""
 	}
@@ -68,7 +68,7 @@ func DescribeTimes(ctx context.Context, env *cli.Env, in *app.Inbox, release, ex
 }
 
 // listScheduled prints the scheduled items, the soonest first (TIME-9).
-func listScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) error {
+func listScheduled(ctx context.Context, env *cli.Env, in *app.Internal, request app.List) error {
 	waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit)
 	if err != nil {
 		return err

@@ -81,7 +81,7 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 		}
 	}
 
-	return env.WithExisting(ctx, func(in *app.Inbox) error {
+	return env.WithExisting(ctx, func(in *app.Internal) error {
 		if isOther {
 			if request.To, err = service.PlaceOf(ctx, in, other, request); err != nil {
 				return err

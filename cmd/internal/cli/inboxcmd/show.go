@@ -38,7 +38,7 @@ has --share one: waiting, running, retrying, done, dead or skipped.`,
 			if err != nil {
 				return explainOtherKind(cmd.Context(), env, args[0], err)
 			}
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Internal) error {
 				if err := tags.Check(cmd.Context(), in); err != nil {
 					return err
 				}
@@ -61,7 +61,7 @@ has --share one: waiting, running, retrying, done, dead or skipped.`,
 // names something else.
 func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID error) error {
 	advice := ""
-	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no advice
+	_ = env.WithInbox(ctx, func(in *app.Internal) error { // without names there is no advice
 		all, err := service.ReadDirectory(ctx, in)
 		if err != nil {
 			return err
@@ -75,7 +75,7 @@ func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID er
 	return cli.Usage(advice, "%q is not an item's id", domain.Shorten(name))
 }
 
-func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (err error) {
+func showItem(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job) (err error) {
 	var deliveries []tracking.Delivery
 	if env.JSON || env.Tabular() { // scripts compare the output of a pipe (LIB-11.3)
 		if deliveries, err = service.Deliveries(ctx, in, item.Item); err != nil {
@@ -133,7 +133,7 @@ func printMail(env *cli.Env, item inbox.Item, text string) {
 }
 
 // printAnswers prints the answers to a message (WEB-9.5).
-func printAnswers(ctx context.Context, env *cli.Env, in *app.Inbox, message int64) error {
+func printAnswers(ctx context.Context, env *cli.Env, in *app.Internal, message int64) error {
 	answers, err := service.Answers(ctx, in, message)
 	if err != nil {
 		return err

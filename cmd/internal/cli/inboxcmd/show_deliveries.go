@@ -41,7 +41,7 @@ func printItem(env *cli.Env, item inbox.Item) {
 const maxRejections = 5
 
 // printDeliveries says what has become of an item in each subscription (ASK-2).
-func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbox.Item, deliveries []tracking.Delivery) error {
+func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item inbox.Item, deliveries []tracking.Delivery) error {
 	if len(deliveries) == 0 {
 		all, err := service.ReadDirectory(ctx, in)
 		env.Print("\n")

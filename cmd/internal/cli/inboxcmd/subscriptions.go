@@ -60,7 +60,7 @@ print the commands that would create it again.`,
 	return cmd
 }
 
-func newNoSubscriptionError(ctx context.Context, env *cli.Env, in *app.Inbox, name string) error {
+func newNoSubscriptionError(ctx context.Context, env *cli.Env, in *app.Internal, name string) error {
 	all, err := service.ReadDirectory(ctx, in)
 	if err != nil {
 		return err

@@ -72,7 +72,7 @@ func (t *Tags) IDs(args []string) ([]int64, error) {
 // Check returns an error if a tag's item is in another queue, which means that the tag is mistyped
 // or comes from another database. It ignores items that do not exist, because the command itself
 // reports those.
-func (t *Tags) Check(ctx context.Context, in *app.Inbox) error {
+func (t *Tags) Check(ctx context.Context, in *app.Internal) error {
 	for _, named := range *t {
 		item, err := in.Item(ctx, named.item)
 		switch {

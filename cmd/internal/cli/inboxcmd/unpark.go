@@ -42,7 +42,7 @@ prints what it has unparked even if it then fails.
 			if err := inbox.CheckSubscription(request.Subscription); err != nil {
 				return err
 			}
-			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Internal) error {
 				done, err := service.Unpark(cmd.Context(), in, request, all)
 				for _, one := range done { // these are unparked, even if a later batch failed
 					env.Notes(one.Notes)

@@ -23,7 +23,7 @@ last until they expire. The subscription remains, even without subscribers.`,
 				return cli.Missing(cmd, "--as WHO")
 			}
 
-			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithExisting(cmd.Context(), func(in *app.Internal) error {
 				unbind := func() (struct{}, error) { return struct{}{}, in.Unsubscribe(cmd.Context(), args[0], as) }
 				if _, err := session.WithRoleFallback(env.Caller(), &as, unbind); err != nil {
 					return err

@@ -78,7 +78,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 
 // waitsIn returns the function with which a hook or a waiter finds what its session waits for.
 func waitsIn(env *cli.Env) session.WaitsFunc {
-	return func(ctx context.Context, in *app.Inbox, sessions *session.Registry, s *session.Record, since int64) (session.Waits, error) {
+	return func(ctx context.Context, in *app.Internal, sessions *session.Registry, s *session.Record, since int64) (session.Waits, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		watched := &builds.Builds{
 			Inbox: in, Sessions: sessions, Now: env.Clock.Now,

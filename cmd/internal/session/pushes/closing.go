@@ -14,7 +14,7 @@ import (
 // FindLastPushes finds and confirms the pushes of the closing sessions, so that their checks are
 // watched (WATCH-14.7). The poller does this, because a hook that closes a session has no time.
 // Whatever FindLastPushes cannot finish is left for its next call.
-func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryHead) error {
+func (f *Finder) FindLastPushes(ctx context.Context, in *app.Internal, query QueryHead) error {
 	closing := f.sessions.Records.ClosingSessions()
 	if len(closing) == 0 {
 		return nil

@@ -17,7 +17,7 @@ type QueryHead func(context.Context, rules.Upstream) rules.Confirmation
 // Confirm asks the servers about the candidates of the given sessions. A candidate is a push that
 // counts only once its server has confirmed it, and Confirm then assigns it to the session
 // (WATCH-3.6). The older a candidate is, the less often it is queried.
-func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, sessions ...*rules.Session) error {
+func (f *Finder) Confirm(ctx context.Context, in *app.Internal, query QueryHead, sessions ...*rules.Session) error {
 	if !slices.ContainsFunc(sessions, func(s *rules.Session) bool { return len(s.Pushes.Candidates) > 0 }) {
 		return nil
 	}

@@ -41,7 +41,7 @@ func NewFinder(sessions *reconcile.Reconciler) *Finder {
 // FindPushes assigns to each session the pushes that git has logged for it since the last search.
 // While no remote-tracking branch changes, it reads no log, starts no program and writes nothing.
 // Whatever it cannot finish is left for the next search.
-func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
+func (f *Finder) FindPushes(ctx context.Context, in *app.Internal, sessions ...*rules.Session) (err error) {
 	began := time.Now()
 	changed := map[git.Repository]time.Time{}
 	foundPushes := map[*rules.Session][]rules.FoundPush{}
@@ -136,7 +136,7 @@ type Call struct {
 // the call names or that are checked out, which is fast in a repository of any size. If git has
 // logged a push of one of them, the other branches are left to the next FindPushes. Otherwise it
 // checks for pushes that git does not log, and then searches all branches.
-func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
+func (f *Finder) AfterCall(ctx context.Context, in *app.Internal, s *rules.Session, call Call) (err error) {
 	s.Pushes = f.sessions.Records.Pushes(s)
 	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
 
@@ -171,7 +171,7 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 }
 
 // store lets the rules attribute the found pushes, and updates the given sessions.
-func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rules.Session][]rules.FoundPush) error {
+func (f *Finder) store(ctx context.Context, in *app.Internal, foundPushes map[*rules.Session][]rules.FoundPush) error {
 	changes := map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64){}
 	for s, ofSession := range foundPushes {
 		if len(ofSession) == 0 {
@@ -196,7 +196,7 @@ func (f *Finder) attribute(set *rules.KnownSessions, s *rules.Session, foundPush
 
 // update applies changes to the stored records of some sessions in one step, and copies the results
 // back. Each change receives the inbox's time as a Unix second.
-func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64)) error {
+func (f *Finder) update(ctx context.Context, in *app.Internal, changes map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64)) error {
 	if len(changes) == 0 {
 		return nil
 	}

@@ -51,7 +51,7 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 
 // SubscribeToBranch subscribes a session to the named recipes, for the branch that its worktree is
 // on (SES-9).
-func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *rules.Session, names []string) error {
+func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Internal, s *rules.Session, names []string) error {
 	var c rules.Checkout
 	if len(names) > 0 {
 		c = r.Checkout(ctx, s.Folder)
@@ -66,7 +66,7 @@ func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *ru
 // [MayHaveMoved] true for all sessions of a repository at once, although most are still on the same
 // branch. For such a session, Resubscribe updates only the record and not the inbox, unless another
 // session shares its folder.
-func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Internal, s *rules.Session) error {
 	c := r.Checkout(ctx, s.Folder)
 	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
 	if c.Upstream != s.Upstream || c.GitError != s.GitError || slices.ContainsFunc(r.Records.Sessions(), sharesFolder) {
@@ -85,7 +85,7 @@ func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Se
 
 // Rebind recreates a session's subscriptions in the inbox, after the database was deleted or
 // replaced.
-func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+func (r *Reconciler) Rebind(ctx context.Context, in *app.Internal, s *rules.Session) error {
 	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.KnownSessions, s *rules.Session) error {
 		now, err := in.Now(ctx)
 		s.Rebind = true
@@ -99,7 +99,7 @@ var errMail = errors.New("there is mail")
 // awaitPoll holds back a session's news until the next poll, if the session has a new branch whose
 // unread news includes an old failure. The build may have passed since. watched lists the branches
 // that the session had before.
-func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []rules.Upstream) {
+func awaitPoll(ctx context.Context, in *app.Internal, s *rules.Session, watched []rules.Upstream) {
 	isNew := func(branch rules.Upstream) bool { return !slices.ContainsFunc(watched, branch.Same) }
 	if !s.Polled() || !slices.ContainsFunc(s.Branches(), isNew) {
 		return

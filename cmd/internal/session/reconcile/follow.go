@@ -14,7 +14,7 @@ import (
 
 // Follow subscribes a session to each branch that it has pushed and that has unread news, and
 // unsubscribes it from its other pushed branches.
-func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+func (r *Reconciler) Follow(ctx context.Context, in *app.Internal, s *rules.Session) error {
 	next, err := r.follow(ctx, in, s, s.Pushes)
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ type Follower struct {
 
 // Follow is like [Reconciler.Follow]. But if the new items change none of the session's branches,
 // it saves how far it has scanned only once every maxUnsaved.
-func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *rules.Session) error {
+func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Internal, s *rules.Session) error {
 	if !s.Pushes.Equal(f.stored) {
 		f.ahead = s.Pushes
 	}
@@ -58,7 +58,7 @@ func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *
 // follow scans the items after the positions in from. If they change one of the session's pushed
 // branches, it stores the change and updates the bindings. It returns the session's pushes with the
 // new positions, which it may not have saved.
-func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session, from rules.Pushes) (rules.Pushes, error) {
+func (r *Reconciler) follow(ctx context.Context, in *app.Internal, s *rules.Session, from rules.Pushes) (rules.Pushes, error) {
 	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
 		return s.Pushes, nil
 	}
@@ -97,7 +97,7 @@ func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next ru
 
 // readNews returns a copy of a session's pushes, updated with which branches have unread news now.
 // bound is false if the session lacks one of the subscriptions of a branch with unread news.
-func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (next rules.Pushes, bound bool, err error) {
+func (r *Reconciler) readNews(ctx context.Context, in *app.Internal, s *rules.Session) (next rules.Pushes, bound bool, err error) {
 	now, err := in.Now(ctx)
 	next, bound = s.Pushes.Clone(), true
 	if err != nil {
@@ -126,7 +126,7 @@ func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Sessi
 
 // fullyReadBranches returns the pushed branches that a session is bound to, provided that none of
 // them has unread news. bound is as in readNews.
-func (r *Reconciler) fullyReadBranches(ctx context.Context, in *app.Inbox, s *rules.Session) (read []rules.Upstream, bound bool) {
+func (r *Reconciler) fullyReadBranches(ctx context.Context, in *app.Internal, s *rules.Session) (read []rules.Upstream, bound bool) {
 	user, branches := r.Records.User(), map[string]rules.Upstream{}
 	bound = true
 	for _, push := range s.Pushes.Branches {

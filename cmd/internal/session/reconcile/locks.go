@@ -21,7 +21,7 @@ const (
 // withBothLocks calls do, which may write to the database, under the store's lock. Waiting for the
 // database under that lock would make the hooks of all other sessions fail. So while the database is
 // busy, do gets only a short try, and another once the write lock has been free (SES-8.13).
-func (r *Reconciler) withBothLocks(ctx context.Context, in *app.Inbox, do func(context.Context) error) error {
+func (r *Reconciler) withBothLocks(ctx context.Context, in *app.Internal, do func(context.Context) error) error {
 	if r.awaitDatabase(ctx, in, glance) == nil {
 		return r.Records.WithLock(ctx, do)
 	}
@@ -46,7 +46,7 @@ func (r *Reconciler) withBothLocks(ctx context.Context, in *app.Inbox, do func(c
 
 // awaitDatabase returns an error if the write lock of a database in a file stays taken for some time.
 // Other errors are left to the step that follows.
-func (r *Reconciler) awaitDatabase(ctx context.Context, in *app.Inbox, patience time.Duration) error {
+func (r *Reconciler) awaitDatabase(ctx context.Context, in *app.Internal, patience time.Duration) error {
 	if info, err := os.Stat(r.Database); r.Server || err != nil || info.Size() == 0 { // a server has no single lock, and taking one would create the file
 		return nil
 	}

@@ -21,7 +21,7 @@ import (
 // lock, it observes the sessions, lets change modify them, and applies the plan that
 // [rules.KnownSessions.Reconcile] derives from them. If change has added a conversation with
 // [rules.KnownSessions.Enter], it must return that conversation's session, and otherwise nil.
-func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
+func (r *Reconciler) Run(ctx context.Context, in *app.Internal, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
 	return r.withBothLocks(ctx, in, func(ctx context.Context) error {
 		set := r.Observe()
 		set.Elsewhere = r.namedNeighbors(set.Open)
@@ -79,7 +79,7 @@ func (r *Reconciler) namedNeighbors(open []*rules.Session) []rules.Neighbor {
 
 // Update calls Run with a change to one session, and copies the result to s. It skips do if the
 // session has been closed.
-func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.KnownSessions, *rules.Session) error) error {
+func (r *Reconciler) Update(ctx context.Context, in *app.Internal, s *rules.Session, do func(context.Context, *rules.KnownSessions, *rules.Session) error) error {
 	stored := s
 	err := r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		i := slices.IndexFunc(set.Open, func(open *rules.Session) bool { return open.Key == s.Key })
@@ -96,7 +96,7 @@ func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session
 }
 
 // bind applies a plan to the inbox. That includes freeing the jobs of the sessions that it closes.
-func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, user string) error {
+func (r *Reconciler) bind(ctx context.Context, in *app.Internal, plan rules.Plan, user string) error {
 	for _, s := range plan.Close {
 		if err := workers.Release(ctx, in, r.Records, s); err != nil {
 			return err
@@ -162,7 +162,7 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 
 // Sweep closes the sessions whose hosts have ended, so that they neither hold back retention nor
 // keep their branches (SES-8). Whatever it cannot finish quickly is left to the next call.
-func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
+func (r *Reconciler) Sweep(ctx context.Context, in *app.Internal) {
 	open := r.Records.Sessions()
 	if slices.ContainsFunc(open, func(s *rules.Session) bool { return !r.Alive(s) }) {
 		limit := time.Second

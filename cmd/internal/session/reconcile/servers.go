@@ -11,7 +11,7 @@ import (
 )
 
 // subscriptionFor returns a user's branch subscription as the inbox stores it.
-func subscriptionFor(ctx context.Context, in *app.Inbox, user string, wanted rules.BranchSubscription, recipe recipes.Recipe) (inbox.Subscription, error) {
+func subscriptionFor(ctx context.Context, in *app.Internal, user string, wanted rules.BranchSubscription, recipe recipes.Recipe) (inbox.Subscription, error) {
 	if server := wanted.NewsServer(); server != "" {
 		delivered, err := deliveredWithoutServer(ctx, in, user, wanted)
 		if err != nil {
@@ -27,7 +27,7 @@ func subscriptionFor(ctx context.Context, in *app.Inbox, user string, wanted rul
 // deliveredWithoutServer returns the id up to which the subscription of an earlier release has
 // delivered a branch's news. The subscription for an Enterprise server has another name, and would
 // otherwise deliver that news again (SES-9.15).
-func deliveredWithoutServer(ctx context.Context, in *app.Inbox, user string, wanted rules.BranchSubscription) (int64, error) {
+func deliveredWithoutServer(ctx context.Context, in *app.Internal, user string, wanted rules.BranchSubscription) (int64, error) {
 	name := wanted.NameWithoutServer(user)
 	if name == wanted.Name(user) {
 		return 0, nil
@@ -39,7 +39,7 @@ func deliveredWithoutServer(ctx context.Context, in *app.Inbox, user string, wan
 // FollowRealServers moves sessions to the subscriptions for the real names of their servers (SES-9.20). It
 // first reconciles the records in memory, and takes no lock if no binding would change. It does not
 // even do that for a user whose remotes have all been on github.com.
-func (r *Reconciler) FollowRealServers(ctx context.Context, in *app.Inbox) error {
+func (r *Reconciler) FollowRealServers(ctx context.Context, in *app.Internal) error {
 	if len(r.Records.RealServers()) == 0 {
 		return nil
 	}

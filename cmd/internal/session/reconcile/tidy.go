@@ -19,7 +19,7 @@ const (
 // tidy removes stored command lines from old records. About once a day, it also cleans up after the
 // sessions whose folders were deleted. After a week their names are freed, unless they have unread
 // messages. After 30 days their mail is removed too (SES-8).
-func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, set *rules.KnownSessions) error {
+func (r *Reconciler) tidy(ctx context.Context, in *app.Internal, set *rules.KnownSessions) error {
 	r.Records.Scrub()
 	old, ran := r.Records.Tidy()
 	if !ran {
@@ -65,7 +65,7 @@ func (r *Reconciler) updateGoneMarker(s *rules.Session) (deleted bool) {
 
 // freeNames removes the subscriptions and the records of those old sessions whose folders are
 // deleted.
-func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.KnownSessions, old []*rules.Session) error {
+func (r *Reconciler) freeNames(ctx context.Context, in *app.Internal, set *rules.KnownSessions, old []*rules.Session) error {
 	var names []string
 	for _, s := range old {
 		deleted := r.updateGoneMarker(s)
@@ -85,7 +85,7 @@ func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.Kn
 }
 
 // removeGone removes the sessions whose folders have been gone for long, with their mail.
-func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, set *rules.KnownSessions) error {
+func (r *Reconciler) removeGone(ctx context.Context, in *app.Internal, set *rules.KnownSessions) error {
 	gone, user, batch := r.Records.GoneFor(rules.RetentionPeriod), r.Records.User(), map[string]string{}
 	deadline := time.Now().Add(tidyStep)
 	for s := range gone {
@@ -105,7 +105,7 @@ func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, set *rules.K
 	return r.remove(ctx, in, batch)
 }
 
-func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, folderIDByName map[string]string) error {
+func (r *Reconciler) remove(ctx context.Context, in *app.Internal, folderIDByName map[string]string) error {
 	if len(folderIDByName) == 0 {
 		return nil
 	}

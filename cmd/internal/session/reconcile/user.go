@@ -25,7 +25,7 @@ func userStateName() string { return "sessions/user/" + domain.Escape(home.Login
 
 // User returns the user's id. If the home folder has none, it restores the id from the database or
 // creates a new one.
-func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err error) {
+func (r *Reconciler) User(ctx context.Context, in *app.Internal) (id string, err error) {
 	if id = r.Records.User(); id != "" {
 		return id, nil
 	}
@@ -40,7 +40,7 @@ func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err er
 }
 
 // backUpUserID stores the user's id in a local database, unless the database has one already.
-func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
+func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Internal) error {
 	id := r.Records.User()
 	if r.Server || id == "" {
 		return nil
@@ -59,7 +59,7 @@ func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
 // AfterRestore must be called after the database was restored or imported. It closes the sessions
 // in the restored data, so that they do not hold back retention. New sessions in a folder then get
 // the same names as before the backup, and the open sessions are subscribed again (SES-18).
-func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
+func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Internal) error {
 	agents, err := in.Agents(ctx)
 	var hosts []string
 	for _, name := range host.Names() {

@@ -88,7 +88,7 @@ func DryRunAdvice(name string) string {
 // Run runs the source once, and returns the item id of its message, or 0 if there was no news. It first waits for
 // the end of another run. With onlyIfDue it does nothing instead, and nothing if the source is not due. withInbox
 // opens the database within the run, so that a failure to open it is recorded like any other.
-func (r *Runner) Run(ctx context.Context, withInbox func(context.Context, func(*app.Inbox) error) error, onlyIfDue bool) (id int64, err error) {
+func (r *Runner) Run(ctx context.Context, withInbox func(context.Context, func(*app.Internal) error) error, onlyIfDue bool) (id int64, err error) {
 	s, records := r.Source, r.tracker.sessions.Records
 	lock, err := records.OpenSourceLock(s.Name)
 	if err != nil {
@@ -116,7 +116,7 @@ func (r *Runner) Run(ctx context.Context, withInbox func(context.Context, func(*
 	}
 
 	var outcome source.Outcome
-	failure := withInbox(ctx, func(in *app.Inbox) (err error) {
+	failure := withInbox(ctx, func(in *app.Internal) (err error) {
 		id, outcome, err = r.listAndSend(ctx, in)
 		return err
 	})
@@ -157,7 +157,7 @@ func takeLock(ctx context.Context, lock *os.File, waits bool) (isLocked bool, er
 var errTooLong = errors.New("the run has lasted two minutes; the machine may have slept meanwhile")
 
 // listAndSend runs the command, and stores the news together with the memory.
-func (r *Runner) listAndSend(ctx context.Context, in *app.Inbox) (id int64, _ source.Outcome, err error) {
+func (r *Runner) listAndSend(ctx context.Context, in *app.Internal) (id int64, _ source.Outcome, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, source.StuckAfter*time.Second, errTooLong)
 	defer cancel()
 
@@ -183,7 +183,7 @@ func (r *Runner) listAndSend(ctx context.Context, in *app.Inbox) (id int64, _ so
 }
 
 // send compares the events of a run that began at a time with the memory, and commits the result.
-func (r *Runner) send(ctx context.Context, in *app.Inbox, events []source.Event, began int64) (id int64, outcome source.Outcome, err error) {
+func (r *Runner) send(ctx context.Context, in *app.Internal, events []source.Event, began int64) (id int64, outcome source.Outcome, err error) {
 	s := r.Source
 	state, err := in.State(ctx, s.StateName())
 	if err != nil {

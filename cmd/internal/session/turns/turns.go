@@ -60,7 +60,7 @@ func (h Hook) PromptOrigin(s *rules.Session) stops.Origin {
 
 // BeforeMail records the session's subagents and timers, and settles its messages if the user has typed. It
 // reports whether the host would show mail that the hook prints (HOOK-5.3, HOOK-5.4).
-func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules.Session) (showsMail bool, err error) {
+func (t Tracker) BeforeMail(ctx context.Context, in *app.Internal, h Hook, s *rules.Session) (showsMail bool, err error) {
 	takesText := !h.Input.TakesNoText
 	if s.Key == "" {
 		return takesText, nil

@@ -23,7 +23,7 @@ const (
 
 // checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
 // for a hook. It marks nothing as delivered.
-func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
+func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Internal, b app.BindingStatus) {
 	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) + "; to change one, add --filter or --template"
 	switch {
 	case b.Broken != "":
@@ -56,7 +56,7 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 }
 
 // timePull tries the pull of a hook, and returns how long it has taken.
-func timePull(ctx context.Context, in *app.Inbox, b app.BindingStatus) (app.Pulled, time.Duration, error) {
+func timePull(ctx context.Context, in *app.Internal, b app.BindingStatus) (app.Pulled, time.Duration, error) {
 	begun := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, longestPull)
 	defer cancel()
@@ -70,7 +70,7 @@ const waitingMailBytes = 4 << 20
 
 // checkWaitingMail reports a filter or template that fails on unread items, before a pull has passed them
 // (PULL-15.15). change says how to change the rules.
-func (d *diagnosis) checkWaitingMail(ctx context.Context, in *app.Inbox, b app.BindingStatus, change string) {
+func (d *diagnosis) checkWaitingMail(ctx context.Context, in *app.Internal, b app.BindingStatus, change string) {
 	var next inbox.Batch
 	peek := app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: waitingMailBytes, Form: func(plan inbox.Plan) ([]byte, error) {
 		next = plan.Batches[0]

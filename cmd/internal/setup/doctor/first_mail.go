@@ -24,7 +24,7 @@ type missingSession struct {
 
 // findMissingSessions returns the sessions that have not connected to get their first mail (MSG-6.7). The usual cause
 // is an agent that was started before init.
-func findMissingSessions(ctx context.Context, in *app.Inbox, agents []service.Agent) (missing []missingSession, err error) {
+func findMissingSessions(ctx context.Context, in *app.Internal, agents []service.Agent) (missing []missingSession, err error) {
 	for _, agent := range agents {
 		agentHost, isSessionName := hostOfSessionName(agent.Name)
 		hasConnected := agent.LastDelivery != 0 || agent.TakesPrompts() || agent.Wake.Waits || agent.Wake.HasPageOpen

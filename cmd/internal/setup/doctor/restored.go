@@ -17,7 +17,7 @@ type restorableStore interface {
 }
 
 // prepareAfterRestore makes the database usable after another tool has restored it (SRV-2.5, CARE-3.10).
-func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store, in *app.Inbox) error {
+func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store, in *app.Internal) error {
 	restorable, ok := store.(restorableStore)
 	if !ok {
 		d.bad("restored", "this kind of database cannot be restored", "leave out --restored")

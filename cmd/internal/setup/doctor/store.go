@@ -22,7 +22,7 @@ import (
 
 // checkDatabase checks that the database exists and is sound. It returns false if its content cannot be
 // checked any further.
-func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *app.Inbox) bool {
+func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *app.Internal) bool {
 	path := d.path
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
 		remedy := "for agents, run " + d.commandLine("init") + "; for a program, the first item makes it: " + d.commandLine("publish", "ci", `"hello"`)
@@ -156,7 +156,7 @@ func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 
 // checkClock compares the clock with the newest item of each queue. Retention, leases and --every need a
 // clock that does not go back.
-func (d *diagnosis) checkClock(ctx context.Context, in *app.Inbox) error {
+func (d *diagnosis) checkClock(ctx context.Context, in *app.Internal) error {
 	now := d.deps.Now()
 	const earliest, slack = 1767225600, 60 // the year 2026; seconds
 	if now.Unix() < earliest {
