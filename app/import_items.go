@@ -18,7 +18,7 @@ const (
 // subscriptions and acks. It also leaves out scheduled messages and expired items, and
 // counts them. All lines are checked before the first item is published. After a later
 // error, the result says what was stored (CARE-8).
-func (in *Internal) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
+func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
 	if err := in.readExport(ctx, source, &republisher{in: in}); err != nil {
 		return done, err
 	}
@@ -32,7 +32,7 @@ func (in *Internal) ImportItems(ctx context.Context, source io.ReadSeeker) (done
 // republisher is the sink of ImportItems, which publishes the items of an export with new ids.
 type republisher struct {
 	discardSink
-	in           *Internal
+	in           *Inbox
 	store        bool // if false, the items are only validated
 	result       Imported
 	pending      []Draft // all of one queue
@@ -43,7 +43,7 @@ func (p *republisher) item(ctx context.Context, item itemLine) error {
 	message := Message{Queue: item.Queue, Key: item.Key, Payload: item.Payload}
 	if item.ExpiresAt != 0 {
 		message.Expires = inbox.When{At: item.ExpiresAt}
-		now, err := p.in.Now(ctx)
+		now, err := p.in.learnNow(ctx)
 		if err != nil {
 			return err
 		}
