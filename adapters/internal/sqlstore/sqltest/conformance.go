@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// RunConformance runs the conformance suites, and the everyday use cases, which also reach the private ports. It then
-// checks the plan of each statement that they have made (STO-13.2).
+// RunConformance runs the conformance suites, and the everyday use cases. It then checks the plan of each statement
+// that they have made (STO-13.2).
 func RunConformance(t *testing.T, d sqlstore.Driver) {
 	d, seen := listenTo(d)
 	open := func(ctx context.Context, path string, opts sqlstore.Options) (*sqlstore.Store, error) {

@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// optionalTopics check the optional interfaces that a store has.
-func optionalTopics() []outboxTopic {
+// capabilityTopics check what makes an outbox faster.
+func capabilityTopics() []outboxTopic {
 	return []outboxTopic{
 		{"several lanes commit together", testSeveralLanesCommitTogether},
+		{"changes of several callers share a transaction", testChangesShareATransaction},
 		{"the last number changes with an insert", testLastSeqChangesWithAnInsert},
 		{"due lanes of some workspaces keep their order", testDueLanesOfKeepsTheOrder},
 	}
@@ -24,7 +26,7 @@ func testSeveralLanesCommitTogether(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	updateTogether := storage.CapabilitiesOf(p.another()).Outbox.UpdateTogether
 	if updateTogether == nil {
-		return
+		t.Skip("the store has no UpdateTogether")
 	}
 
 	other := neighbours()[0]
@@ -48,12 +50,41 @@ func testSeveralLanesCommitTogether(t *testing.T, f OutboxFactory) {
 	}
 }
 
+func testChangesShareATransaction(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	updateLanes := storage.CapabilitiesOf(p.store).Outbox.UpdateLanes
+	if updateLanes == nil {
+		t.Skip("the store has no UpdateLanes")
+	}
+	running := receipt(prompt(home(), "ob_run"), moment(1))
+	running.HookOwner, running.HookUntil, running.HookRuns = "b", moment(500), 1
+	p.deliver(running)
+
+	refusal, other := errors.New("refused"), neighbours()[0]
+	changes := []*storage.LaneChange{
+		{Lane: home(), Apply: func(w storage.SharedLaneWriter) error { return w.SettleHook("ob_run", "b", true, time.Time{}) }},
+		{Lane: neighbours()[1], Apply: func(storage.SharedLaneWriter) error { return refusal }},
+		{Lane: other, Apply: func(w storage.SharedLaneWriter) error { return w.Insert(prompt(other, "ob_1")) }},
+	}
+	p.must(updateLanes(t.Context(), changes))
+
+	for i, want := range []error{nil, refusal, nil} {
+		if !errors.Is(changes[i].Err, want) {
+			t.Errorf("change %d ended with %v, want %v", i, changes[i].Err, want)
+		}
+	}
+	p.view(func(r storage.OutboxReader) {
+		same(t, "entries", idsIn(entries(r, storage.EntryQuery{})), []string{"ob_1"})
+		same(t, "due hooks", hooks(r, moment(1000), 9), nil)
+	})
+}
+
 // Rules: OUT-3.7
 func testLastSeqChangesWithAnInsert(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	lastSeq := p.another().Capabilities().LastSeq
 	if lastSeq == nil {
-		return
+		t.Skip("the store has no LastSeq")
 	}
 	last := func() int64 {
 		n, err := lastSeq(t.Context())

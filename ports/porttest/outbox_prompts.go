@@ -1,0 +1,46 @@
+package porttest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+func promptTopics() []outboxTopic {
+	return []outboxTopic{{"prompts are found before and after their delivery", testPromptReader}}
+}
+
+func testPromptReader(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	p.furnish()
+
+	hasPromptReader := false
+	p.view(func(snapshot storage.OutboxReader) {
+		var r storage.PromptReader
+		if r, hasPromptReader = snapshot.(storage.PromptReader); !hasPromptReader {
+			return
+		}
+
+		for _, want := range []storage.DeliveredRecord{{Entry: everything(home(), "ob_2")}, receipt(everything(home(), "ob_gone"), moment(30))} {
+			var got []storage.DeliveredRecord
+			if record := found(r.Prompt(want.Entry.ID)); record != nil {
+				got = append(got, *record)
+			}
+			same(t, want.Entry.ID, bareRecords(got), []storage.DeliveredRecord{want})
+		}
+		same(t, "an unknown prompt", found(r.Prompt("ob_absent")), nil)
+
+		same(t, "ids of entries", one(r.IDsEndingIn("1", 9)), []string{"ob_1", "ob_n1"})
+		same(t, "ids of delivered prompts", one(r.IDsEndingIn("one", 9)), []string{"ob_done", "ob_gone"})
+		same(t, "the first id", one(r.IDsEndingIn("1", 1)), []string{"ob_1"})
+		same(t, "ids that end in a wildcard", one(r.IDsEndingIn("%", 9)), nil)
+
+		same(t, "last deliveries", one(r.LastDeliveries(9)), map[string]time.Time{"w": moment(32)})
+		same(t, "a figure", one(r.Figure("last")), 7)
+		same(t, "an unknown figure", one(r.Figure("absent")), 0)
+	})
+	if !hasPromptReader {
+		t.Skip("the store's reader is no PromptReader")
+	}
+}
