@@ -10,35 +10,59 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
+// Entry is an accepted prompt. A deliverer or a hook usually needs these fields:
+//
+//	ID               string           ob_ and a UUID
+//	WorkspaceID      string
+//	SessionID        string
+//	UserID           string
+//	ClientMessageID  string           from the client; empty for none
+//	Text             string
+//	Model            json.RawMessage
+//	AcceptedAt       time.Time
+//	Status           string           one of the Status constants
+//	Reason           string           why it is parked or in error
+//	LastError        string
+//	AttemptNo        int              the number of the last send
+//	NextAttemptAt    time.Time        zero means now
+//	PeerID           string           identifies the last send at the receiver
+//
+// [github.com/tundish-go/tundish/domain/outbox.Entry] has all fields.
+type Entry = outbox.Entry
+
 // These aliases let callers use the outbox without importing domain/outbox and ports/delivery.
 type (
-	// Entry is an accepted prompt. See [outbox.Entry] for its fields.
-	Entry = outbox.Entry
-	// Config has limits and times. The zero value means the defaults. See [outbox.Config]
-	// for its fields.
+	// Config has limits and times. The zero value means the defaults.
+	// [github.com/tundish-go/tundish/domain/outbox.Config] has its fields.
 	Config = outbox.Config
 	// FieldError says which field of a Config is not valid.
+	// [github.com/tundish-go/tundish/domain/outbox.FieldError] has its fields.
 	FieldError = outbox.FieldError
 	// Duplicate is the error that Accept returns if the client message id was used before.
+	// [github.com/tundish-go/tundish/domain/outbox.Duplicate] has its fields.
 	Duplicate = outbox.Duplicate //nolint:errname // the name is the contract of those who embed an outbox
-	// Verdict is the result of a verification.
+	// Verdict is the result of a verification: [VerdictDelivered], [VerdictAbsent] or [VerdictInconclusive].
 	Verdict = outbox.Verdict
-	// Order says which entry of a lane is sent next.
+	// Order says which entry of a lane is sent next: [OrderDue], [OrderStrict] or [OrderTurns].
 	Order = outbox.Order
 	// Lease is the right of a worker to work on a lane.
+	// [github.com/tundish-go/tundish/domain/outbox.Lease] has its fields.
 	Lease = outbox.Lease
 	// LedgerProbe queries the receiver's ledger, its own record of the attempts that it has seen.
+	// [github.com/tundish-go/tundish/ports/delivery.LedgerProbe] has its signature.
 	LedgerProbe = delivery.LedgerProbe
-	// AmbiguousError says that the outcome is unknown.
+	// AmbiguousError says that the outcome is unknown. Its field Err is the cause.
 	AmbiguousError = outbox.AmbiguousError
 	// TransientDeliveryError says that the entry was not delivered, because the receiver is not
-	// available.
+	// available. Its field Err is the cause.
 	TransientDeliveryError = outbox.TransientDeliveryError
-	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt.
+	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt. Its field Err is
+	// the cause.
 	PriorAttemptPendingError = outbox.PriorAttemptPendingError
-	// PointlessError says that the receiver would refuse the entry every time.
+	// PointlessError says that the receiver would refuse the entry every time. Its field Err is the cause.
 	PointlessError = outbox.PointlessError
-	// RetryAfterError carries the pause that the receiver has asked for before the next send.
+	// RetryAfterError says that the receiver has asked for a pause before the next send. Its field After is the
+	// pause, and Err is the cause.
 	RetryAfterError = outbox.RetryAfterError
 )
 
