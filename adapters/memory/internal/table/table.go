@@ -1,6 +1,4 @@
 // Package table provides the copy-on-write map from which the in-memory store builds its snapshots.
-//
-// You need not import this package: use package memory. It stays exported because it was released.
 package table
 
 import (

@@ -1,0 +1,3 @@
+package storage_test
+
+import _ "github.com/tundish-go/tundish/internal/test/isolated"
