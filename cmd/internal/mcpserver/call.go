@@ -58,15 +58,3 @@ func callOf(extra *sdk.RequestExtra) *call {
 	found, _ := extra.TokenInfo.Extra[callKey].(*call)
 	return found
 }
-
-type callContextKey struct{}
-
-// addToContext returns a context from which callFrom returns the call.
-func (c *call) addToContext(ctx context.Context) context.Context {
-	return context.WithValue(ctx, callContextKey{}, c)
-}
-
-func callFrom(ctx context.Context) *call {
-	found, _ := ctx.Value(callContextKey{}).(*call)
-	return found
-}

@@ -16,9 +16,9 @@ func (s *server) addCI(to *sdk.Server) {
 	addTool(to, tool{
 		name: "ci", title: "Hear the result of a push",
 		description: "After a push, ask for mail when the checks of the current commit have finished. Then end your turn.",
-	}, func(ctx context.Context, _ struct{}) (out ciOutput, err error) {
-		err = s.withService(ctx, func(svc *service.Service) (err error) {
-			out.Text, err = svc.Builds.AskCI(ctx, s.deps.Caller(callFrom(ctx).conversation), "")
+	}, func(ctx context.Context, c *call, _ struct{}) (out ciOutput, err error) {
+		err = s.withService(ctx, c, func(svc *service.Service) (err error) {
+			out.Text, err = svc.Builds.AskCI(ctx, s.deps.Caller(c.conversation), "")
 			return err
 		})
 		return out, err

@@ -34,8 +34,8 @@ An error that says "already acked by WHO at SECONDS" or "leased by WHO until SEC
 	}, s.ack)
 }
 
-func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
-	done, err := s.ackItems(ctx, input)
+func (s *server) ack(ctx context.Context, c *call, input ackInput) (out ackOutput, err error) {
+	done, err := s.ackItems(ctx, c, input)
 	if err != nil {
 		return out, err
 	}
@@ -47,14 +47,14 @@ func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err er
 	return out, nil
 }
 
-func (s *server) ackItems(ctx context.Context, input ackInput) (done []service.Acked, err error) {
-	who, err := s.checkClaim(ctx, input.As, input.IDs)
+func (s *server) ackItems(ctx context.Context, c *call, input ackInput) (done []service.Acked, err error) {
+	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
 
 	request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		done, err = service.Ack(ctx, svc.Inbox, who, request)
 		return err
 	})
@@ -82,8 +82,8 @@ Only a subscription with share one and consume on-ack leases items.`,
 	}, s.nack)
 }
 
-func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err error) {
-	done, err := s.nackAttempt(ctx, input, 0)
+func (s *server) nack(ctx context.Context, c *call, input nackInput) (out nackOutput, err error) {
+	done, err := s.nackAttempt(ctx, c, input, 0)
 	if err != nil {
 		return out, err
 	}
@@ -97,8 +97,8 @@ func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err
 
 // nackAttempt releases the caller's leases on items, so that they can be delivered again. If
 // attempt is not 0, it releases only leases with that attempt number.
-func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (done []service.Nacked, err error) {
-	who, err := s.checkClaim(ctx, input.As, input.IDs)
+func (s *server) nackAttempt(ctx context.Context, c *call, input nackInput, attempt int64) (done []service.Nacked, err error) {
+	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 		}
 	}
 
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		done, err = service.Nack(ctx, svc.Inbox, who, request)
 		return err
 	})
@@ -124,7 +124,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 }
 
 // checkClaim validates the item ids of an ack, nack or extend, and returns the call's subscriber.
-func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (session.Caller, error) {
+func (s *server) checkClaim(ctx context.Context, c *call, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
 		return session.Caller{}, invalid.Errorf(remedy, "ids [] is empty")
@@ -134,5 +134,5 @@ func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (sessio
 			return session.Caller{}, invalid.Errorf(remedy, "%d is not an item's id", id)
 		}
 	}
-	return s.identifyReader(ctx, as)
+	return s.identifyReader(ctx, c, as)
 }

@@ -50,7 +50,7 @@ func newDelivery(ctx context.Context) *delivery {
 // delivery, runDelivery returns the text while run's transaction is still open. The transaction
 // ends after the connection has written the call's response. If run prints nothing, runDelivery
 // returns its error.
-func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (text string, err error) {
+func (s *server) runDelivery(ctx context.Context, c *call, run func(*delivery) error) (text string, err error) {
 	d := newDelivery(ctx)
 	s.pulls.Go(func() {
 		defer close(d.ended)
@@ -58,7 +58,7 @@ func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (te
 	})
 	select {
 	case text = <-d.output:
-		callFrom(ctx).setDelivery(d)
+		c.setDelivery(d)
 		return text, nil
 	case <-d.ended:
 		return "", d.err

@@ -37,12 +37,12 @@ func (s *server) addPublish(to *sdk.Server) {
 	}, s.publish)
 }
 
-func (s *server) publish(ctx context.Context, input publishInput) (out publishOutput, err error) {
+func (s *server) publish(ctx context.Context, c *call, input publishInput) (out publishOutput, err error) {
 	message, err := s.messageOf(ctx, input)
 	if err != nil {
 		return out, err
 	}
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		published, err := svc.Publish(ctx, message)
 		if err != nil {
 			return err
@@ -129,11 +129,11 @@ func (s *server) addShow(to *sdk.Server) {
 		readOnly:    true,
 		idempotent:  true,
 		description: "Show one whole item with its acks, for example if a pull has cut it, or to see who has it. Nothing is marked as delivered.",
-	}, func(ctx context.Context, input showInput) (out showOutput, err error) {
+	}, func(ctx context.Context, c *call, input showInput) (out showOutput, err error) {
 		if input.ID < 1 {
 			return out, invalid.Errorf("give the number after # in the item's tag", "%d is not an item's id", input.ID)
 		}
-		err = s.withService(ctx, func(svc *service.Service) error {
+		err = s.withService(ctx, c, func(svc *service.Service) error {
 			job, err := svc.Inbox.Job(ctx, input.ID)
 			if err != nil {
 				return err

@@ -48,8 +48,8 @@ func (s *server) addSend(to *sdk.Server) {
 	}, s.send)
 }
 
-func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err error) {
-	who, err := s.identifyCaller(ctx, input.As)
+func (s *server) send(ctx context.Context, c *call, input sendInput) (out sentOutput, err error) {
+	who, err := s.identifyCaller(ctx, c, input.As)
 	if err != nil {
 		return out, err
 	}
@@ -68,9 +68,9 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	}
 
 	if input.Wait > 0 {
-		return s.ask(ctx, request)
+		return s.ask(ctx, c, request)
 	}
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		sent, err := svc.Send(ctx, request)
 		if err != nil {
 			return err
@@ -98,9 +98,9 @@ func sentOf(all ...service.Sent) (out sentOutput) {
 
 // ask sends a question, and waits for the answer. As with a pull, the answer counts as delivered
 // only after the response has been written (MCP-4).
-func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) {
+func (s *server) ask(ctx context.Context, c *call, request app.Send) (sentOutput, error) {
 	var question service.Question
-	err := s.withService(ctx, func(svc *service.Service) (err error) {
+	err := s.withService(ctx, c, func(svc *service.Service) (err error) {
 		question, err = svc.Ask(ctx, request)
 		return err
 	})
@@ -109,8 +109,8 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 	}
 
 	out := sentOf(question.Sent)
-	out.Answer, err = s.runDelivery(ctx, func(d *delivery) error {
-		err := waitFor(ctx, request.Wait, func(ctx context.Context) error {
+	out.Answer, err = s.runDelivery(ctx, c, func(d *delivery) error {
+		err := waitFor(ctx, c, request.Wait, func(ctx context.Context) error {
 			return s.deps.Service.AwaitAnswer(ctx, question, d, func(from, text string) []byte {
 				out.From = from
 				return []byte(text)
@@ -149,12 +149,12 @@ func (s *server) addReply(to *sdk.Server) {
 	}, s.reply)
 }
 
-func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, err error) {
-	who, err := s.identifyCaller(ctx, input.As)
+func (s *server) reply(ctx context.Context, c *call, input replyInput) (out sentOutput, err error) {
+	who, err := s.identifyCaller(ctx, c, input.As)
 	if err != nil {
 		return out, err
 	}
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		sent, err := svc.Reply(ctx, app.Reply{Message: input.ID, From: who.Sender, Text: input.Text})
 		if err != nil {
 			return err
@@ -194,9 +194,9 @@ func (s *server) addAgents(to *sdk.Server) {
 	}, s.agents)
 }
 
-func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error) {
+func (s *server) agents(ctx context.Context, c *call, _ agentsInput) (agentsOutput, error) {
 	out := agentsOutput{Agents: []agentRow{}}
-	err := s.withService(ctx, func(svc *service.Service) error {
+	err := s.withService(ctx, c, func(svc *service.Service) error {
 		found, err := svc.Agents(ctx)
 		if err != nil {
 			return err

@@ -16,7 +16,7 @@ import (
 )
 
 // method handles one JSON-RPC method (RPC-1).
-type method func(ctx context.Context, params json.RawMessage) (result any, err error)
+type method func(ctx context.Context, c *call, params json.RawMessage) (result any, err error)
 
 // methodServer serves plain JSON-RPC methods to one program, such as the Python client. It shares
 // most handlers with the MCP server that it embeds.
@@ -146,7 +146,7 @@ func (s *methodServer) runMethod(ctx context.Context, request *jsonrpc.Request) 
 		s.respond(ctx, request, nil, &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)})
 		return
 	}
-	result, err := do(callOfRequest(request).addToContext(ctx), request.Params)
+	result, err := do(ctx, callOfRequest(request), request.Params)
 	s.respond(ctx, request, result, err)
 }
 
@@ -172,13 +172,13 @@ func (s *methodServer) endAfterFailedWrite(err error) {
 
 // typedMethod adapts a function with typed parameters to a method, which validates and decodes
 // them.
-func typedMethod[In, Out any](do func(context.Context, In) (Out, error)) method {
+func typedMethod[In, Out any](do func(context.Context, *call, In) (Out, error)) method {
 	schema := sync.OnceValue(schemaOf[In])
-	return func(ctx context.Context, params json.RawMessage) (any, error) {
+	return func(ctx context.Context, c *call, params json.RawMessage) (any, error) {
 		var input In
 		if err := decodeArguments(params, schema(), &input); err != nil {
 			return nil, err
 		}
-		return do(ctx, input)
+		return do(ctx, c, input)
 	}
 }

@@ -18,7 +18,7 @@ import (
 // methodTable returns the methods by name (RPC-1).
 func (s *methodServer) methodTable() map[string]method {
 	return map[string]method{
-		"version": typedMethod(func(context.Context, struct{}) (versionRow, error) { return versionRow{s.deps.Version}, nil }),
+		"version": typedMethod(s.version),
 		"publish": typedMethod(s.publish),
 		"send":    typedMethod(s.send),
 		"reply":   typedMethod(s.reply),
@@ -47,6 +47,10 @@ type versionRow struct {
 	Version string `json:"version"`
 }
 
+func (s *methodServer) version(context.Context, *call, struct{}) (versionRow, error) {
+	return versionRow{s.deps.Version}, nil
+}
+
 // The row types in this file match what the corresponding commands print with --json. The notes that a command
 // prints on standard error are in the row of their item.
 
@@ -58,8 +62,8 @@ type ackRow struct {
 	Notes        []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, error) {
-	done, err := s.ackItems(ctx, input)
+func (s *methodServer) ackRows(ctx context.Context, c *call, input ackInput) ([]ackRow, error) {
+	done, err := s.ackItems(ctx, c, input)
 	rows := []ackRow{}
 	for _, one := range done {
 		rows = append(rows, ackRow{Item: one.Item, Subscription: one.Subscription, Acked: true, Owner: one.Owner, Notes: one.Notes})
@@ -77,8 +81,8 @@ type nackRow struct {
 	Notes []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) nackRows(ctx context.Context, input nackRowsInput) ([]nackRow, error) {
-	done, err := s.nackAttempt(ctx, input.nackInput, input.Attempt)
+func (s *methodServer) nackRows(ctx context.Context, c *call, input nackRowsInput) ([]nackRow, error) {
+	done, err := s.nackAttempt(ctx, c, input.nackInput, input.Attempt)
 	rows := []nackRow{}
 	for _, one := range done {
 		rows = append(rows, nackRow{NackRow: one.Row(), Notes: one.Notes})
@@ -94,8 +98,8 @@ type extendInput struct {
 	Attempt      int64   `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
 }
 
-func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
-	who, err := s.checkClaim(ctx, input.As, input.IDs)
+func (s *methodServer) extendRows(ctx context.Context, c *call, input extendInput) (rows []app.ExtendRow, err error) {
+	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +107,7 @@ func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows 
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
 		return nil, argumentError("lease", err)
 	}
-	err = s.withService(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, c, func(svc *service.Service) error {
 		done, err := session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
 		if err != nil {
 			return err
@@ -133,7 +137,7 @@ const (
 
 // prepareRowsPull validates the parameters of the JSON-RPC method "pull", and converts them into an
 // [app.Pull].
-func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
+func (s *methodServer) prepareRowsPull(ctx context.Context, c *call, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
@@ -147,7 +151,7 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput)
 	case input.MaxBytes != 0:
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
-	who, err := s.identifyReader(ctx, input.As)
+	who, err := s.identifyReader(ctx, c, input.As)
 	if err != nil {
 		return request, err
 	}
@@ -157,20 +161,20 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput)
 
 // pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items
 // count as delivered once the response has been written (RPC-2).
-func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
-	request, err := s.prepareRowsPull(ctx, input)
+func (s *methodServer) pullRows(ctx context.Context, c *call, input pullRowsInput) (json.RawMessage, error) {
+	request, err := s.prepareRowsPull(ctx, c, input)
 	if err != nil {
 		return nil, err
 	}
 
 	var items []inbox.Item
 	request.Whole = func(item inbox.Item) { items = append(items, item) }
-	_, err = s.runDelivery(ctx, func(d *delivery) error {
+	_, err = s.runDelivery(ctx, c, func(d *delivery) error {
 		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
 			// The response is encoded now, before the write deadline starts, because a large
 			// payload takes long to encode. The returned text is only a placeholder.
 			rows := json.RawMessage(domain.JSON(rowsOf(plan, items)))
-			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: rows})
+			d.frame, err = encodeMessage(&jsonrpc.Response{ID: c.id, Result: rows})
 			return []byte("in the frame"), err
 		}
 
@@ -181,11 +185,11 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 		}
 
 		if input.Wait == 0 {
-			return s.withService(ctx, pull)
+			return s.withService(ctx, c, pull)
 		}
-		return waitFor(ctx, input.Wait, func(waiting context.Context) error {
+		return waitFor(ctx, c, input.Wait, func(waiting context.Context) error {
 			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
-				err := s.withService(ctx, pull)
+				err := s.withService(ctx, c, pull)
 				if d.hasOutput.Load() {
 					return app.Done, err
 				}

@@ -22,9 +22,9 @@ type deadLetterRow struct {
 	Error   string   `json:"error,omitempty"`
 }
 
-func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) ([]deadLetterRow, error) {
+func (s *methodServer) deadLetters(ctx context.Context, c *call, input deadLettersInput) ([]deadLetterRow, error) {
 	rows := []deadLetterRow{}
-	err := s.withService(ctx, func(svc *service.Service) error {
+	err := s.withService(ctx, c, func(svc *service.Service) error {
 		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
 		if err != nil {
 			return err
@@ -57,12 +57,12 @@ type unparkRow struct {
 	Notes        []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) unpark(ctx context.Context, input unparkInput) ([]unparkRow, error) {
+func (s *methodServer) unpark(ctx context.Context, c *call, input unparkInput) ([]unparkRow, error) {
 	if input.All && len(input.IDs) > 0 {
 		return nil, invalid.Errorf("give one of them", "ids and all exclude each other")
 	}
 	var done []service.Unparked
-	err := s.withService(ctx, func(svc *service.Service) (err error) {
+	err := s.withService(ctx, c, func(svc *service.Service) (err error) {
 		done, err = service.Unpark(ctx, svc.Inbox, app.Unpark{Subscription: input.Subscription, Items: input.IDs}, input.All)
 		return err
 	})

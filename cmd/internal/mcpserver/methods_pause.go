@@ -11,6 +11,6 @@ type setPausedInput struct {
 	Paused       bool   `json:"paused" jsonschema:"true to give out no more jobs, and false to resume"`
 }
 
-func (s *methodServer) setPaused(ctx context.Context, input setPausedInput) (none struct{}, _ error) {
-	return none, s.withService(ctx, func(svc *service.Service) error { return svc.Inbox.SetPaused(ctx, input.Subscription, input.Paused) })
+func (s *methodServer) setPaused(ctx context.Context, c *call, input setPausedInput) (none struct{}, _ error) {
+	return none, s.withService(ctx, c, func(svc *service.Service) error { return svc.Inbox.SetPaused(ctx, input.Subscription, input.Paused) })
 }

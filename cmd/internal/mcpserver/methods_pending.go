@@ -63,7 +63,7 @@ func (s *methodServer) flushPending(ctx context.Context) {
 	s.pending = pendingPublishes{}
 
 	var done []app.Published
-	err := s.withService(callOfRequest(pending.requests[0]).addToContext(ctx), func(svc *service.Service) (err error) {
+	err := s.withService(ctx, callOfRequest(pending.requests[0]), func(svc *service.Service) (err error) {
 		done, err = svc.PublishBatch(ctx, pending.messages[0].Queue, pending.drafts)
 		return err
 	})

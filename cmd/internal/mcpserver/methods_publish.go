@@ -22,7 +22,7 @@ type publishManyInput struct {
 }
 
 // publishMany publishes several items in one transaction (RPC-7).
-func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) ([]publishOutput, error) {
+func (s *methodServer) publishMany(ctx context.Context, c *call, input publishManyInput) ([]publishOutput, error) {
 	var items []json.RawMessage
 	if json.Unmarshal(input.Items, &items) != nil {
 		return nil, invalid.Errorf(`give an array such as [{"payload":1}]`, "items %s is not an array", domain.Shorten(string(input.Items)))
@@ -46,7 +46,7 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	}
 
 	rows := make([]publishOutput, len(items))
-	err := s.withService(ctx, func(svc *service.Service) error {
+	err := s.withService(ctx, c, func(svc *service.Service) error {
 		done, err := svc.PublishBatch(ctx, input.Queue, drafts)
 		if err != nil {
 			return err

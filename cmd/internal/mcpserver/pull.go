@@ -37,23 +37,24 @@ If you mean to act on an item that others may get too, call ack with its id firs
 		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		pull, err := s.preparePull(ctx, input)
+		c := callOf(request.Extra)
+		pull, err := s.preparePull(ctx, c, input)
 		if err != nil {
 			return errorResult(err), nil
 		}
 		choosesName := input.As != "" && input.As != s.deps.Subscriber
-		return s.pull(ctx, pull, choosesName), nil
+		return s.pull(ctx, c, pull, choosesName), nil
 	})
 }
 
 // preparePull validates the arguments of the tool "pull", and converts them into an [app.Pull]. It
 // caps the output so that the response stays within maxResponseBytes even if every byte needs
 // escaping.
-func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
+func (s *server) preparePull(ctx context.Context, c *call, input pullInput) (app.Pull, error) {
 	if input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes {
 		return app.Pull{}, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	}
-	who, err := s.identifyReader(ctx, input.As)
+	who, err := s.identifyReader(ctx, c, input.As)
 	if err != nil {
 		return app.Pull{}, err
 	}
@@ -80,10 +81,10 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 
 // pull delivers the reader's items. A reader without subscriptions has nothing new. That is an error only if the
 // call chooses the reader's name, which may then be mistyped (MCP-3.8).
-func (s *server) pull(ctx context.Context, request app.Pull, choosesName bool) *sdk.CallToolResult {
+func (s *server) pull(ctx context.Context, c *call, request app.Pull, choosesName bool) *sdk.CallToolResult {
 	var pulled app.Pulled
-	text, err := s.runDelivery(ctx, func(d *delivery) error {
-		return s.withService(ctx, func(svc *service.Service) (err error) {
+	text, err := s.runDelivery(ctx, c, func(d *delivery) error {
+		return s.withService(ctx, c, func(svc *service.Service) (err error) {
 			pulled, err = svc.Pull(ctx, request, d)
 			for _, skip := range pulled.Skipped { // a failed pull reports them too
 				s.deps.Note("the subscription %s was skipped: %s", skip.Subscription, skip.Reason)

@@ -50,9 +50,9 @@ type scheduledRow struct {
 }
 
 // scheduledRows lists scheduled messages with their whole payloads. A negative limit means all.
-func (s *server) scheduledRows(ctx context.Context, input listScheduledInput) ([]scheduledRow, error) {
+func (s *server) scheduledRows(ctx context.Context, c *call, input listScheduledInput) ([]scheduledRow, error) {
 	rows := []scheduledRow{}
-	err := s.withService(ctx, func(svc *service.Service) error {
+	err := s.withService(ctx, c, func(svc *service.Service) error {
 		waiting, err := svc.Inbox.ListScheduled(ctx, input.Queue, cmp.Or(input.Limit, defaultListItems))
 		if err != nil {
 			return err
@@ -89,13 +89,13 @@ func (s *server) addListScheduled(to *sdk.Server) {
 }
 
 // listScheduled lists the soonest scheduled messages whose payloads fit into maxListBytes. It cuts a longer payload.
-func (s *server) listScheduled(ctx context.Context, input listScheduledInput) (listScheduledOutput, error) {
+func (s *server) listScheduled(ctx context.Context, c *call, input listScheduledInput) (listScheduledOutput, error) {
 	out := listScheduledOutput{Items: []scheduledOutput{}}
 	if err := checkListLimit(input.Limit); err != nil {
 		return out, err
 	}
 
-	rows, err := s.scheduledRows(ctx, input)
+	rows, err := s.scheduledRows(ctx, c, input)
 	size := 0
 	for _, row := range rows {
 		item := scheduledOutput{scheduledRow: row, Due: time.Unix(row.At, 0).Format(time.RFC3339)}
@@ -133,10 +133,10 @@ func (s *server) addUnschedule(to *sdk.Server) {
 	}, s.unschedule)
 }
 
-func (s *server) unschedule(ctx context.Context, input unscheduleInput) (unscheduleOutput, error) {
+func (s *server) unschedule(ctx context.Context, c *call, input unscheduleInput) (unscheduleOutput, error) {
 	if input.Number < 1 {
 		return unscheduleOutput{}, invalid.Errorf("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
 	}
-	err := s.withService(ctx, func(svc *service.Service) error { return svc.Unschedule(ctx, input.Number) })
+	err := s.withService(ctx, c, func(svc *service.Service) error { return svc.Unschedule(ctx, input.Number) })
 	return unscheduleOutput{Unscheduled: input.Number}, err
 }

@@ -108,13 +108,12 @@ Items that were leased to you and that you will not handle: nack.`
 }
 
 // orderToolCalls is middleware that starts tool calls in the order in which the host sent them
-// (MCP-7). It also puts the call into the context, and reports progress while the call runs.
+// (MCP-7). It also reports progress while the call runs.
 func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
 			current := callOf(call.Extra)
 			current.conversation, _ = call.Params.Meta["threadId"].(string) // the host's id for the conversation, if it sends one
-			ctx = current.addToContext(ctx)
 			defer reportProgress(ctx, call)()
 			select {
 			case <-current.previousYielded:
@@ -127,11 +126,11 @@ func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 
 // withService calls do while no other call is using the service. The order of calls does not ensure
 // that by itself, because a cancelled call may still be running when the next one begins (MCP-7).
-func (s *server) withService(ctx context.Context, do func(*service.Service) error) error {
+func (s *server) withService(ctx context.Context, c *call, do func(*service.Service) error) error {
 	select {
 	case s.serviceLock <- struct{}{}:
 		defer func() { <-s.serviceLock }()
-		if !callFrom(ctx).cancelled.Load() { // the SDK cancels ctx only a moment later
+		if !c.cancelled.Load() { // the SDK cancels ctx only a moment later
 			return do(s.deps.Service)
 		}
 	case <-ctx.Done():

@@ -21,7 +21,7 @@ type tool struct {
 
 // addTool registers a tool whose schemas are derived from In and Out. Unlike the SDK's typed tools,
 // it does not round large numbers.
-func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
+func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, *call, In) (Out, error)) {
 	in := schemaOf[In]()
 	definition := t.toSDK(in)
 	definition.OutputSchema = schemaOf[Out]()
@@ -30,7 +30,7 @@ func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) 
 		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		out, err := run(ctx, input)
+		out, err := run(ctx, callOf(request.Extra), input)
 		if err != nil {
 			return errorResult(err), nil
 		}

@@ -22,9 +22,8 @@ var errWaitOver = errors.New("the time to wait is over")
 // waitFor lets the connection's next call begin, and then runs wait. The context of wait ends after
 // the given seconds, or when the server's input ends. In both cases waitFor returns nil (MCP-7,
 // RPC-4).
-func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
-	current := callFrom(ctx)
-	current.yield()
+func waitFor(ctx context.Context, c *call, seconds int64, wait func(context.Context) error) error {
+	c.yield()
 
 	var timing sync.WaitGroup
 	defer timing.Wait()
@@ -33,7 +32,7 @@ func waitFor(ctx context.Context, seconds int64, wait func(context.Context) erro
 	timing.Go(func() {
 		select {
 		case <-ctx.Done():
-		case <-current.inputEnded:
+		case <-c.inputEnded:
 		case <-time.After(time.Duration(seconds) * time.Second):
 		}
 		cancel(errWaitOver)
