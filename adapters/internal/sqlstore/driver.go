@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"database/sql/driver"
-	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
@@ -49,18 +48,17 @@ type Options struct {
 	// ContainerOnly allows changes in a folder that Docker Desktop or virtiofs
 	// shares with the host. Set it only if the host never opens the database (STO-5).
 	ContainerOnly bool
-	handler       func(warning) // takes precedence over Warn; Open takes it from the context
+	// HandleWarning receives the notes in place of Warn, with their parts apart. It serves tundish's own programs.
+	HandleWarning func(trouble.Warning)
 }
 
 type warning = trouble.Warning
 
 func (o Options) warn(w warning) {
 	switch {
-	case o.handler != nil:
-		o.handler(w)
-	case o.Warn != nil && w.Shared:
-		o.Warn(w.Text + ": " + w.Remedy)
+	case o.HandleWarning != nil:
+		o.HandleWarning(w)
 	case o.Warn != nil:
-		o.Warn(strings.TrimSuffix(w.Text+"; "+w.Remedy, "; "))
+		o.Warn(w.Line())
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
 // PrintResult prints a result as JSON if --json was given, and otherwise as text.
@@ -89,6 +90,9 @@ func (env *Env) humanizeTimes(to *os.File, text string) string {
 
 // Warn prints a warning from the store as a note. It is safe for concurrent use.
 func (env *Env) Warn(line string) { env.Note("%s", line) }
+
+// WarnOfStore writes a store's warning as a note.
+func (env *Env) WarnOfStore(w trouble.Warning) { env.Warn(w.Line()) }
 
 // Print writes to buffered standard output, through EscapeForTerminal. Any error is returned by
 // Flush.

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -131,7 +132,7 @@ func createDatabase(ctx context.Context, db Database, warn func(string)) error {
 	if err != nil {
 		return err
 	}
-	return db.WithStore(ctx, path, warn, func(store service.Store) error {
+	return db.WithStore(ctx, path, func(w trouble.Warning) { warn(w.Line()) }, func(store service.Store) error {
 		if exists, err := db.Exists(ctx); exists || err != nil {
 			return err
 		}

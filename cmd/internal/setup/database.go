@@ -43,7 +43,7 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 		return c, nil
 	}
 
-	err = db.WithStore(ctx, path, func(string) {}, func(store service.Store) error {
+	err = db.WithStore(ctx, path, nil, func(store service.Store) error {
 		in, err := db.Inbox(store, configuration)
 		if err != nil {
 			return err

@@ -132,7 +132,7 @@ func (d Deps) folderStem(ctx context.Context, folder, user string) string {
 	stem := candidates[0]
 
 	_, path, _ := d.Database.Configuration() // Apply has read it
-	_ = d.Database.WithStore(ctx, path, func(string) {}, func(store service.Store) error {
+	_ = d.Database.WithStore(ctx, path, nil, func(store service.Store) error {
 		return store.View(ctx, func(tx storage.Reader) error {
 			for _, candidate := range slices.Backward(candidates) {
 				want := inbox.Reservation(candidate, identity)

@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/invalid"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -95,7 +96,7 @@ type Database interface {
 	// RestartPoller makes the sessions' poller read the configuration again.
 	RestartPoller(ctx context.Context) error
 
-	WithStore(ctx context.Context, path string, warn func(string), do func(service.Store) error) error
+	WithStore(ctx context.Context, path string, warn func(trouble.Warning), do func(service.Store) error) error
 	WithInbox(ctx context.Context, do func(*app.Internal) error) error
 	WithService(ctx context.Context, mode service.Mode, do func(*service.Service) error) error
 	Inbox(store storage.Store, configuration config.Config) (*app.Internal, error)

@@ -16,7 +16,7 @@ func driver() cli.Driver {
 		},
 		Open: func(ctx context.Context, path string, options cli.FileOptions) (cli.Store, error) {
 			return sqlite.Open(ctx, path, sqlite.Options{
-				Expressions: options.Expressions, Warn: options.Warn, KeepLog: options.KeepLog, ContainerOnly: options.ContainerOnly,
+				Expressions: options.Expressions, HandleWarning: options.Warn, KeepLog: options.KeepLog, ContainerOnly: options.ContainerOnly,
 			})
 		},
 	}

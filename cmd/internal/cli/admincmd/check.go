@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/routes"
 )
 
@@ -46,7 +47,7 @@ fails without a database.`,
 			for _, err := range settings.Listen.Check() {
 				warn(err.Error())
 			}
-			return env.WithStore(cmd.Context(), path, warn, func(store cli.Store) error {
+			return env.WithStore(cmd.Context(), path, func(w trouble.Warning) { warn(w.Line()) }, func(store cli.Store) error {
 				in, err := env.Inbox(store, settings)
 				if err != nil {
 					return err

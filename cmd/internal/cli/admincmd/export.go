@@ -75,7 +75,7 @@ func withExportSource(ctx context.Context, env *cli.Env, do func(exportSource) e
 	if err != nil {
 		return err
 	}
-	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
+	return env.WithStore(ctx, path, env.WarnOfStore, func(store cli.Store) error {
 		in, err := env.Inbox(store, settings)
 		if err != nil {
 			return err
