@@ -28,6 +28,9 @@ type Env struct {
 	// (decision 3).
 	KeepLog bool
 
+	// BeforeInboxWarning, if set, is called with each warning of an inbox before that is printed.
+	BeforeInboxWarning func(line string)
+
 	global      globalFlags
 	clientLogin serverLogin            // from the client of tundish rpc, or zero
 	text        *bufio.Writer          // writes to Out; flushed at the end of the run

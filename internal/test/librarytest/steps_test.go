@@ -17,7 +17,7 @@ import (
 
 // counts publishes n items one by one, and returns the lowest and the highest count of the queue.
 func counts(t *testing.T, in *app.Inbox, n int) []int64 {
-	ctx, _ := noting(t)
+	ctx := t.Context()
 	var seen []int64
 	for range n {
 		must(in.Publish(ctx, message("q", "0")))
@@ -30,7 +30,7 @@ func counts(t *testing.T, in *app.Inbox, n int) []int64 {
 func TestRunningPublisherAppliesTheDefaultLimitInSteps(t *testing.T) {
 	short.Skip(t)
 	onAllStores(t, func(t *testing.T, store storage.Store) {
-		ctx, _ := noting(t)
+		ctx := t.Context()
 		in := inboxOn(store, app.Options{})
 		fill(ctx, in, 10_000)
 		equal(t, "a running publisher", counts(t, in, 450), []int64{10_000, 10_200})
@@ -47,7 +47,7 @@ func TestRunningPublisherAppliesTheDefaultLimitInSteps(t *testing.T) {
 func TestStepsCatchUpAfterABacklog(t *testing.T) {
 	short.Skip(t)
 	onAllStores(t, func(t *testing.T, store storage.Store) {
-		ctx, _ := noting(t)
+		ctx := t.Context()
 		clock := &stillClock{ports.SystemClock(), 1000}
 		in := inboxOn(store, app.Options{Clock: clock})
 		must(in.Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "w", Rules: new(inbox.DefaultRules("q"))}))
@@ -62,10 +62,11 @@ func TestStepsCatchUpAfterABacklog(t *testing.T) {
 // Rules: RET-6.1, RET-7.2
 func TestConfiguredLimitIsExactAlsoIfItEqualsTheDefault(t *testing.T) {
 	onBoth(t, func(t *testing.T, database string) {
-		ctx, notes := noting(t)
+		ctx := t.Context()
+		log, notes := noting()
 		config := filepath.Join(t.TempDir(), "config.yml")
 		check(os.WriteFile(config, []byte("format: 1\nqueues:\n  q: {max_items: 10000}\n"), 0o600))
-		box := must(tundish.Open(ctx, tundish.Options{Database: database, Config: config}))
+		box := must(tundish.Open(ctx, tundish.Options{Database: database, Config: config, Log: log}))
 		defer box.Close()
 		must(box.Publish(ctx, message("q", "0")))
 		parkOne(t, box)

@@ -59,7 +59,7 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 
 	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes, SplitsAtCR: isRaw}
 	batch := lineBatch{format: lineFormat{isRaw: isRaw}}
-	ctx = batch.losses.watch(ctx, env)
+	batch.losses.watch(env)
 	defer batch.losses.report(ctx, env, s, message)
 
 	for {

@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+)
+
+// inboxLog is the [slog.Handler] of an inbox. It prints the message of each warning as a note.
+type inboxLog struct{ env *Env }
+
+func (inboxLog) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
+func (l inboxLog) WithAttrs([]slog.Attr) slog.Handler             { return l }
+func (l inboxLog) WithGroup(string) slog.Handler                  { return l }
+
+func (l inboxLog) Handle(_ context.Context, record slog.Record) error {
+	line := strings.TrimPrefix(record.Message, "tundish: ") // a note begins with that anyway
+	if before := l.env.BeforeInboxWarning; before != nil {
+		before(line)
+	}
+	l.env.Warn(line)
+	return nil
+}
