@@ -2,10 +2,10 @@ package cli
 
 import (
 	"bufio"
-	"os/exec"
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
@@ -21,6 +21,9 @@ type Env struct {
 	JSON     bool   // --json or --jq was given
 	Database string // the database's path or address, once it has been opened
 	MayWrite bool   // the command is not marked ReadOnly
+
+	// Lookup finds the programs that the command starts. It uses the whole PATH until FilterPath is called.
+	Lookup searchpath.Lookup
 
 	// KeepLog stops this process from checkpointing SQLite's write-ahead log, which is left to
 	// other processes. It affects only databases that are opened after it is set. A command sets it
@@ -42,8 +45,6 @@ type Env struct {
 	// or ends. Until then, tundish-net may take over and print it instead.
 	noteIgnoredVariable func()
 
-	findProgram func(program string) (string, error) // exec.LookPath, until FilterPath is called
-
 	server        Server   // nil unless the database is on a server
 	configuration struct { // the cached result of Configuration
 		read     bool
@@ -64,6 +65,6 @@ func NewEnv(p Program) *Env {
 	out := &stdio.Output{File: p.Stdout, State: p.Output}
 	return &Env{
 		Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out), home: sync.OnceValues(home.Folder),
-		noteIgnoredVariable: func() {}, findProgram: exec.LookPath,
+		noteIgnoredVariable: func() {},
 	}
 }

@@ -10,15 +10,13 @@ import (
 )
 
 // FilterPath makes a command find no program where agents can write (HOOK-9). startFolder returns the folder of
-// the session for which it runs. FilterPath itself reads nothing.
-func (env *Env) FilterPath(cmd *cobra.Command, startFolder func() string) {
+// the session for which it runs. FilterPath itself reads nothing. Call it before env.Lookup or env.Sessions is used.
+func (env *Env) FilterPath(startFolder func() string) {
 	newFilter := func(startFolders ...string) *searchpath.Filter {
 		sourcesFile, _ := config.UnderHome(config.SourcesFile, env.userHome) // without a home folder, there is none
 		return env.Sessions().PathFilter(sourcesFile, startFolders...)
 	}
-	ctx := searchpath.WithChoice(cmd.Context(), searchpath.Choice{StartFolder: startFolder, NewFilter: newFilter})
-	cmd.SetContext(ctx)
-	env.findProgram = func(program string) (string, error) { return searchpath.Find(ctx, program) }
+	env.Lookup = searchpath.Lookup{StartFolder: startFolder, NewFilter: newFilter}
 }
 
 // filtersPath reports whether a command runs outside the sandbox with an agent's PATH. doctor counts too, because it

@@ -48,7 +48,7 @@ func (env *Env) Sessions() *session.Registry {
 	}
 	folder, _ := env.hostsHome() // without one, no session is recorded
 	sessions := session.Open(folder, env.LocalPath(database), address.Is(database))
-	sessions.Release = env.Version
+	sessions.Release, sessions.Lookup = env.Version, env.Lookup
 	compile := func(text string) error {
 		_, err := env.Expressions().Query(text)
 		return err

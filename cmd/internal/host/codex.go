@@ -136,24 +136,24 @@ func codexLastTurn(transcript string) (turn string, changed time.Time) {
 
 // notifyCodex queues WakeNotice for a thread. Esc pauses the queue, so after an aborted turn it also
 // restarts the queue (SES-15).
-func notifyCodex(ctx context.Context, thread, transcript string) error {
+func notifyCodex(ctx context.Context, lookup searchpath.Lookup, thread, transcript string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	turn, _ := codexLastTurn(transcript)
-	err := searchpath.Command(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
+	err := lookup.Command(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
 	if err == nil && turn == turnAborted {
-		_ = callCodex(ctx, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
+		_ = callCodex(ctx, lookup, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
 	}
 	return err
 }
 
-func codexFolder(ctx context.Context, thread string) string {
+func codexFolder(ctx context.Context, lookup searchpath.Lookup, thread string) string {
 	var answer struct {
 		Thread struct {
 			Folder string `json:"cwd"`
 		} `json:"thread"`
 	}
-	_ = callCodex(ctx, "thread/read", thread, &answer) // on failure, the folder stays empty
+	_ = callCodex(ctx, lookup, "thread/read", thread, &answer) // on failure, the folder stays empty
 	return answer.Thread.Folder
 }
 

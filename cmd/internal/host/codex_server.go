@@ -16,11 +16,11 @@ import (
 
 // callCodex calls a method for a thread on Codex's shared server. That is needed for the few things that
 // Codex's command line does not offer. It fails if no such server runs.
-func callCodex(ctx context.Context, method, thread string, result any) error {
+func callCodex(ctx context.Context, lookup searchpath.Lookup, method, thread string, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 
-	proxy := searchpath.Command(ctx, "codex", "app-server", "proxy")
+	proxy := lookup.Command(ctx, "codex", "app-server", "proxy")
 	to, err := proxy.StdinPipe()
 	if err != nil {
 		return err

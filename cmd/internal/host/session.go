@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // Sessions describes what a host reveals about its sessions. Each field may be empty.
@@ -77,7 +79,7 @@ type Sessions struct {
 	// Opening reports whether a conversation is so new that Loaded may not list it yet.
 	Opening func(trace string) bool
 	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
-	FolderOf func(ctx context.Context, id string) string
+	FolderOf func(ctx context.Context, lookup searchpath.Lookup, id string) string
 	// IsSideThread reports whether a loaded conversation is a [SideThread]. It is set for a host that has such threads.
 	IsSideThread func(trace, id string, opened time.Time) bool
 	// ContinuesIn reports whether the host has just moved the conversation of a transcript to another process, where
@@ -87,7 +89,7 @@ type Sessions struct {
 	// Notify sends WakeNotice as a prompt to a conversation, whose prompt hook then adds the mail.
 	// It is set for a host that blocks until its hooks exit, because a hook of such a host cannot
 	// keep running to wait for mail.
-	Notify func(ctx context.Context, id, trace string) error
+	Notify func(ctx context.Context, lookup searchpath.Lookup, id, trace string) error
 	// IgnoresLateOutput says that the host starts no turn when a command in the background ends.
 	IgnoresLateOutput bool
 	// TimesOut says that the host ends a hook that has waited too long for mail.

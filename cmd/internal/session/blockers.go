@@ -44,7 +44,7 @@ func (r *Registry) observeScreen(ctx context.Context, agentHost host.Host, f *ru
 	if !agentHost.Sessions.Detached || !f.Waiter.Runs || f.Busy {
 		return f.Session.Conversation
 	}
-	shown = screen.Showing(ctx, r.Records, agentHost, f.Session)
+	shown = screen.Showing(ctx, r.Lookup, r.Records, agentHost, f.Session)
 	f.ScreenUnknown = shown == ""
 	return shown
 }

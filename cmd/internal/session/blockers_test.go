@@ -9,6 +9,7 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -91,7 +92,7 @@ func TestAWakeUpThatMetTheLimitIsRepeatedAfterAResume(t *testing.T) {
 func TestANoticeResumesTheTurnThatMetTheLimit(t *testing.T) {
 	d, notices := newDesk(t), 0
 	w := d.transcribed("claude-code")
-	w.hook.Host.Sessions.Notify = func(context.Context, string, string) error { notices++; return nil }
+	w.hook.Host.Sessions.Notify = func(context.Context, searchpath.Lookup, string, string) error { notices++; return nil }
 	d.send("app.claude", "letter")
 	w.hook.Input.Notice = true
 	d.has(w.woken()+w.fire("UserPromptSubmit"), "letter")

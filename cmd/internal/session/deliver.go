@@ -177,7 +177,7 @@ func (r *Registry) mayBeOffScreen(ctx context.Context, d *Delivery, s *Record) b
 	if !d.mayRunOffScreen(s) || s.Working || d.provesOnScreen() {
 		return false
 	}
-	return screen.Showing(ctx, r.Records, d.Host, s) != s.Conversation
+	return screen.Showing(ctx, r.Lookup, r.Records, d.Host, s) != s.Conversation
 }
 
 // mayRunOffScreen reports whether the host can run the session's conversation off the screen, so that

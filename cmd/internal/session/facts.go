@@ -41,7 +41,9 @@ func (r *Registry) EditSetAside(ctx context.Context, edit func(rules.SetAside) r
 }
 
 // Notifier returns the means to observe the notifier, and to become it.
-func (r *Registry) Notifier() notifier.Supervisor { return notifier.For(r.Records, r.Release) }
+func (r *Registry) Notifier() notifier.Supervisor {
+	return notifier.For(r.Records, r.Release, r.Lookup)
+}
 
 // IsUsed reports whether any session has used the database. If so, an agent's sandboxed commands may
 // be able to write to the database's folder.

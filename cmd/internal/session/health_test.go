@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 )
 
@@ -46,7 +47,7 @@ func TestAMissingWaiterIsListedAndNotifiesOnlyOfMailThatWakes(t *testing.T) {
 func TestANoticeWithoutEffectIsRepeatedTwice(t *testing.T) {
 	d, notices := newDesk(t), 0
 	w := d.transcribed("claude-code")
-	w.hook.Host.Sessions.Notify = func(context.Context, string, string) error { notices++; return nil }
+	w.hook.Host.Sessions.Notify = func(context.Context, searchpath.Lookup, string, string) error { notices++; return nil }
 	d.send("app.claude", "letter")
 	for _, want := range []int{1, 1, 2, 2, 3, 3, 3, 3} {
 		if w.woken(); notices != want {

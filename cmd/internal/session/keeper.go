@@ -154,7 +154,7 @@ func (k *Keeper) tendSources(ctx context.Context, s *Record) {
 	r := k.registry
 	for _, name := range r.Sources.Tend(ctx, s, r.awakeFor()) {
 		command := slices.Concat([]string{k.Program, "sources", "run", "--due"}, k.Flags, []string{"--", name})
-		_ = process.Spawn(context.WithoutCancel(ctx), command, r.Home, nil) // the source stays due
+		_ = process.Spawn(context.WithoutCancel(ctx), r.Lookup, command, r.Home, nil) // the source stays due
 	}
 }
 
@@ -192,7 +192,7 @@ func (k *Keeper) tendNotifier(ctx context.Context, key string) {
 	before, started, _ := k.killStuckAndStart(ctx, health, r.Records.NotifierFiles().Log, args, r.Home) // status says if none runs
 	if started && !k.byPrompt && before.Count == rules.MaxFailedStarts && before.KeepFailing(health) {
 		text := fmt.Sprintf("tundish: %s keeps failing, so you may miss notifications; run tundish doctor", PartNotifier)
-		_ = notifier.Run(ctx, command, r.Home, text, "") // status says the same
+		_ = notifier.Run(ctx, r.Lookup, command, r.Home, text, "") // status says the same
 	}
 }
 
@@ -256,5 +256,5 @@ func (k *Keeper) killStuckAndStart(ctx context.Context, health rules.Health, log
 	if health.IsStuck() {
 		process.Kill(health.PID)
 	}
-	return before, true, process.Spawn(context.WithoutCancel(ctx), append([]string{k.Program}, args...), folder, stderr)
+	return before, true, process.Spawn(context.WithoutCancel(ctx), k.registry.Lookup, append([]string{k.Program}, args...), folder, stderr)
 }

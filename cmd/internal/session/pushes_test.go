@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -335,7 +336,7 @@ func TestABranchCountsAsTheOneItTracksOnlyIfItWasPushedThere(t *testing.T) {
 		d := newDesk(t)
 		folder := d.served("app")
 		d.sh(folder, line)
-		if up, err := git.UpstreamOf(t.Context(), folder); up.Branch != want {
+		if up, err := git.UpstreamOf(t.Context(), searchpath.Lookup{}, folder); up.Branch != want {
 			t.Errorf("after %s: %v, %v, want %s", line, up, err, want)
 		}
 	}

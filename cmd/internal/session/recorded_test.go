@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -135,7 +136,7 @@ func (p *player) spawn() {
 	p.window = p.start(p.host, p.folder, strings.TrimSuffix(p.host, "-code"))
 	p.window.hook.Recipes = nil
 	if sessions := &p.window.hook.Host.Sessions; sessions.Notify != nil {
-		sessions.Notify = func(context.Context, string, string) error { p.notices++; return nil }
+		sessions.Notify = func(context.Context, searchpath.Lookup, string, string) error { p.notices++; return nil }
 	}
 	p.window.hook.Host.Sessions.BatchArgs = nil  // its process has no terminal
 	p.window.hook.Host.Sessions.Transcript = nil // the recording names it

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 )
 
@@ -143,7 +144,7 @@ func TestEachConversationOfAnAppIsASession(t *testing.T) {
 	d := newDesk(t)
 	one := d.start("codex", d.clone("app", "me/app", "main"), "codex", "app-server")
 	var notified []string
-	one.hook.Host.Sessions.Notify = func(_ context.Context, id, _ string) error {
+	one.hook.Host.Sessions.Notify = func(_ context.Context, _ searchpath.Lookup, id, _ string) error {
 		notified = append(notified, id)
 		return nil
 	}

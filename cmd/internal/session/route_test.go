@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/test/short"
@@ -104,7 +105,7 @@ func TestSessionsBranchIsTheOneThatGitPushesTo(t *testing.T) {
 		for setting := range strings.SplitSeq(c.settings, ",") {
 			d.git(folder, "config "+strings.Replace(setting, " ", " '", 1)+"'")
 		}
-		if up, err := git.UpstreamOf(t.Context(), folder); up.Server != "example.com" || up.Repo+" "+up.Branch != c.want {
+		if up, err := git.UpstreamOf(t.Context(), searchpath.Lookup{}, folder); up.Server != "example.com" || up.Repo+" "+up.Branch != c.want {
 			t.Errorf("with %s: %v, %v, want %s", c.settings, up, err, c.want)
 		}
 	}
@@ -117,7 +118,7 @@ func TestOneItemCausesOneNotice(t *testing.T) {
 	all := []*window{d.start("codex", d.Home), d.start("codex", d.Home), d.start("codex", d.Home)}
 	for _, w := range all {
 		w.env["TUNDISH_AS"] = "fixer"
-		w.hook.Host.Sessions.Notify = func(context.Context, string, string) error {
+		w.hook.Host.Sessions.Notify = func(context.Context, searchpath.Lookup, string, string) error {
 			notices++
 			return nil
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -135,7 +136,7 @@ func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
 			const later = "GIT_COMMITTER_DATE=\"$(($(date +%s) + 1)) +0000\" "
 			w.begin()
 			w.call(pushing("pay") + " && " + later + "git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay")
-			head, err := git.HeadOf(t.Context(), folder)
+			head, err := git.HeadOf(t.Context(), searchpath.Lookup{}, folder)
 			d.must(err)
 			d.is(head.PushedTo[0].Server+" "+head.PushedTo[1].Server, "mirror.test example.com")
 			w.call("git switch -q main")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 )
 
@@ -93,7 +94,7 @@ func TestAWakeUpByANoticeIsOneEventWithAllItsMail(t *testing.T) {
 			w.hook.Input.Notice = true
 			d.has(w.fire("UserPromptSubmit"), "another")
 		}
-		w.hook.Host.Sessions.Notify = func(context.Context, string, string) error {
+		w.hook.Host.Sessions.Notify = func(context.Context, searchpath.Lookup, string, string) error {
 			if hookIsFaster {
 				tick()
 				notice()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 )
 
@@ -117,7 +118,7 @@ func TestAFolderWithoutGitNamesNoRemote(t *testing.T) {
 	if watched := d.BranchesToPoll(); watched != nil {
 		t.Errorf("the poller watches %v", watched)
 	}
-	if branch, err := git.UpstreamOf(t.Context(), folder); err == nil {
+	if branch, err := git.UpstreamOf(t.Context(), searchpath.Lookup{}, folder); err == nil {
 		t.Errorf("tundish watch would poll %v there", branch)
 	}
 }

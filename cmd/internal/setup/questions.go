@@ -132,7 +132,7 @@ func findLogins(ctx context.Context, deps Deps, r Request, lacksWatch bool, q *Q
 	if r.NamesSessions() && r.Watch != settings.Off && len(r.Servers) == 0 {
 		q.Servers, q.SkippedLogins = deps.unlistedLogins(ctx, known)
 	}
-	q.HasGitHubLogin = (lacksWatch || r.Watch == settings.On) && HasGitHubLogin(ctx, deps.Getenv)
+	q.HasGitHubLogin = (lacksWatch || r.Watch == settings.On) && HasGitHubLogin(ctx, deps.Lookup, deps.Getenv)
 	q.LacksLogin = lacksWatch && !q.HasGitHubLogin && len(q.Servers) == 0 && !deps.hasLoginAtAny(ctx, known)
 }
 

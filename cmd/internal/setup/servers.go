@@ -42,7 +42,7 @@ func (r *Request) AddServer(ctx context.Context, deps Deps, forge forges.Forge, 
 	case isListed:
 		entry = listed
 	case isNameAlone:
-		entry.API = login.Servers(ctx, forge, deps.Getenv)[name].API
+		entry.API = login.Servers(ctx, deps.Lookup, forge, deps.Getenv)[name].API
 	}
 	if reason := config.CheckAPIAddress(entry.API); entry.API != "" && reason != "" {
 		return invalid.Errorf("", "%s %s: %s", flag, name, reason)
@@ -86,7 +86,7 @@ func (d Deps) OtherServers(r Request) []string {
 func (d Deps) unlistedLogins(ctx context.Context, known forges.Servers) (found forges.Servers, skipped []string) {
 	found = forges.Servers{}
 	for _, forge := range forges.Listable() {
-		for name, entry := range login.Servers(ctx, forge, d.Getenv) {
+		for name, entry := range login.Servers(ctx, d.Lookup, forge, d.Getenv) {
 			if known.Watches(name) {
 				continue
 			}
@@ -169,11 +169,11 @@ func (plan *Plan) restartPoller(ctx context.Context, report *Report) {
 
 // loginSteps returns what the user must do so that the poller finds a token for each server.
 func (d Deps) loginSteps(ctx context.Context, servers forges.Servers) (steps []string) {
-	if len(servers) == 0 && !HasGitHubLogin(ctx, d.Getenv) {
+	if len(servers) == 0 && !HasGitHubLogin(ctx, d.Lookup, d.Getenv) {
 		return []string{"run gh auth login, or set GH_TOKEN (no login for GitHub was found)"}
 	}
 	for _, name := range servers.Names() {
-		if _, err := login.Find(ctx, servers.Server(name), d.Getenv); err != nil {
+		if _, err := login.Find(ctx, d.Lookup, servers.Server(name), d.Getenv); err != nil {
 			steps = append(steps, forges.TextForPerson(err))
 		}
 	}
@@ -183,7 +183,7 @@ func (d Deps) loginSteps(ctx context.Context, servers forges.Servers) (steps []s
 // hasLoginAtAny reports whether the poller would find a token for one of some servers.
 func (d Deps) hasLoginAtAny(ctx context.Context, servers forges.Servers) bool {
 	return slices.ContainsFunc(servers.Names(), func(name string) bool {
-		_, err := login.Find(ctx, servers.Server(name), d.Getenv)
+		_, err := login.Find(ctx, d.Lookup, servers.Server(name), d.Getenv)
 		return err == nil
 	})
 }

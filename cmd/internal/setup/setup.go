@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
@@ -70,6 +71,8 @@ type Deps struct {
 	// Executable returns the path of the running program.
 	Executable func() (string, error)
 	Getenv     func(name string) string
+	// Lookup finds the programs that setup and doctor start.
+	Lookup searchpath.Lookup
 	// Person is the user's name in mail. It may be empty.
 	Person string
 	// FailedServer is the address of a server that has failed before, and is not tried again.

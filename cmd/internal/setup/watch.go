@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/lib/awake"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
@@ -18,7 +19,7 @@ import (
 
 // HasGitHubLogin reports whether tundish watch would find a GitHub token, in the environment or
 // through gh. It discards the token that gh prints, and contacts no server.
-func HasGitHubLogin(ctx context.Context, getenv func(string) string) bool {
+func HasGitHubLogin(ctx context.Context, lookup searchpath.Lookup, getenv func(string) string) bool {
 	for _, name := range []string{"GH_TOKEN", "GITHUB_TOKEN", "GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"} {
 		if getenv(name) != "" {
 			return true

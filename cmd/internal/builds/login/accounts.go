@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
@@ -38,9 +39,9 @@ func Accounts(server forges.Server, getenv func(string) string) (active string, 
 }
 
 // FindFor is like [Find], for one of [OtherAccounts]. An empty account means the active one.
-func FindFor(ctx context.Context, server forges.Server, account string, getenv func(string) string) (Token, error) {
+func FindFor(ctx context.Context, lookup searchpath.Lookup, server forges.Server, account string, getenv func(string) string) (Token, error) {
 	if account != "" {
 		server.Token.Query.Arguments = append(slices.Clip(server.Token.Query.Arguments), server.Token.AccountFlag+"="+account)
 	}
-	return Find(ctx, server, getenv)
+	return Find(ctx, lookup, server, getenv)
 }

@@ -11,23 +11,24 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // Servers returns the servers at which a forge's tool is logged in, as watch.hosts would list them. Of several
 // logins at one host, the first counts. Without the tool, there are none.
-func Servers(ctx context.Context, forge forges.Forge, getenv func(string) string) forges.Servers {
+func Servers(ctx context.Context, lookup searchpath.Lookup, forge forges.Forge, getenv func(string) string) forges.Servers {
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
 	found := forges.Servers{}
-	for _, login := range toolLogins(ctx, forge, getenv) {
+	for _, login := range toolLogins(ctx, lookup, forge, getenv) {
 		name := forges.HostOf(login.server)
 		if found.Watches(name) || !forges.IsValidServerName(name) {
 			continue
 		}
 		entry := forge.Entry(name, login.apiBase)
-		token, _ := askTool(ctx, forges.Servers{name: entry}.Server(name), getenv) // a tool also lists servers without a login
+		token, _ := askTool(ctx, lookup, forges.Servers{name: entry}.Server(name), getenv) // a tool also lists servers without a login
 		if token.Value != "" {
 			found[name] = entry
 		}
@@ -36,11 +37,11 @@ func Servers(ctx context.Context, forge forges.Forge, getenv func(string) string
 }
 
 // ServerOfSSHHost returns the server for which a forge's tool has a host as its ssh_host, or "" (WATCH-18.7).
-func ServerOfSSHHost(ctx context.Context, host string, getenv func(string) string) string {
+func ServerOfSSHHost(ctx context.Context, lookup searchpath.Lookup, host string, getenv func(string) string) string {
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
 	for _, forge := range forges.Listable() {
-		for _, login := range toolLogins(ctx, forge, getenv) {
+		for _, login := range toolLogins(ctx, lookup, forge, getenv) {
 			if name := forges.HostOf(login.server); host != "" && forges.HostOf(login.sshHost) == host && forges.IsValidServerName(name) {
 				return name
 			}
@@ -52,11 +53,11 @@ func ServerOfSSHHost(ctx context.Context, host string, getenv func(string) strin
 // toolLogin is a server that a tool knows. apiBase is the address below which it has its API.
 type toolLogin struct{ server, apiBase, sshHost string }
 
-func toolLogins(ctx context.Context, forge forges.Forge, getenv func(string) string) []toolLogin {
-	return append(printedLogins(ctx, forge, getenv), storedLogins(forge, getenv)...)
+func toolLogins(ctx context.Context, lookup searchpath.Lookup, forge forges.Forge, getenv func(string) string) []toolLogin {
+	return append(printedLogins(ctx, lookup, forge, getenv), storedLogins(forge, getenv)...)
 }
 
-func printedLogins(ctx context.Context, forge forges.Forge, getenv func(string) string) (logins []toolLogin) {
+func printedLogins(ctx context.Context, lookup searchpath.Lookup, forge forges.Forge, getenv func(string) string) (logins []toolLogin) {
 	if forge.Logins.Arguments == nil {
 		return nil
 	}
@@ -64,7 +65,7 @@ func printedLogins(ctx context.Context, forge forges.Forge, getenv func(string) 
 		URL     string
 		SSHHost string `json:"ssh_host"`
 	}
-	out, _ := child.Output(Tool(ctx, forge, getenv, forge.Logins.Arguments...), time.Second)
+	out, _ := child.Output(Tool(ctx, lookup, forge, getenv, forge.Logins.Arguments...), time.Second)
 	_ = json.Unmarshal(out, &printed) // a tool that fails has no login
 	for _, login := range printed {
 		logins = append(logins, toolLogin{login.URL, login.URL, login.SSHHost})

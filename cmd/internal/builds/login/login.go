@@ -34,8 +34,8 @@ type Token struct {
 // Find returns the token for a server, from the first source that has one: its token_file, the variables
 // that are meant for it, and the login of the forge's tool. An error has the code Denied if there is none,
 // and IO if the tool fails, which a new login would not fix.
-func Find(ctx context.Context, server forges.Server, getenv func(string) string) (Token, error) {
-	token, err := find(ctx, server, getenv)
+func Find(ctx context.Context, lookup searchpath.Lookup, server forges.Server, getenv func(string) string) (Token, error) {
+	token, err := find(ctx, lookup, server, getenv)
 	if err == nil && (!domain.Plain(token.Value) || strings.Contains(token.Value, " ")) {
 		return Token{}, &domain.Error{
 			Code: domain.Denied, Text: "the token from " + cmp.Or(token.File, token.Variable, server.Tool) + " contains spaces or special characters",
@@ -45,7 +45,7 @@ func Find(ctx context.Context, server forges.Server, getenv func(string) string)
 	return token, err
 }
 
-func find(ctx context.Context, server forges.Server, getenv func(string) string) (Token, error) {
+func find(ctx context.Context, lookup searchpath.Lookup, server forges.Server, getenv func(string) string) (Token, error) {
 	missing := &domain.Error{Code: domain.Denied, Text: "there is no token for " + server.Name}
 	if server.TokenFile != "" {
 		value, err := stdio.ReadSecret(server.TokenFile, maxFileBytes)
@@ -62,7 +62,7 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 		}
 	}
 
-	token, err := askTool(ctx, server, getenv)
+	token, err := askTool(ctx, lookup, server, getenv)
 	refused, isRefused := errors.AsType[*searchpath.RefusedError](err)
 	switch {
 	case token.Value != "":

@@ -28,15 +28,15 @@ const (
 // askTool returns the token with which the forge's tool is logged in at a server. If the tool has no such login, both
 // results are zero. If it is not installed, the error is [exec.ErrNotFound]. If agents can
 // replace its only copy, the error is a [*searchpath.RefusedError].
-func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (_ Token, failure error) {
+func askTool(ctx context.Context, lookup searchpath.Lookup, server forges.Server, getenv func(string) string) (_ Token, failure error) {
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
 
 	for _, name := range server.LoginNames() {
-		reply := query(ctx, server, server.Token.Query, name, getenv)
+		reply := query(ctx, lookup, server, server.Token.Query, name, getenv)
 		mayBeOlder := reply.token == "" && !reply.isJSON && server.Token.OlderQuery.Arguments != nil
 		if mayBeOlder {
-			reply = query(ctx, server, server.Token.OlderQuery, name, getenv)
+			reply = query(ctx, lookup, server, server.Token.OlderQuery, name, getenv)
 		}
 
 		switch {
@@ -60,12 +60,12 @@ type toolReply struct {
 	notFound            error // why the tool was not started, as in askTool
 }
 
-func query(ctx context.Context, server forges.Server, call forges.TokenQuery, loginName string, getenv func(string) string) toolReply {
+func query(ctx context.Context, lookup searchpath.Lookup, server forges.Server, call forges.TokenQuery, loginName string, getenv func(string) string) toolReply {
 	var arguments []string
 	for _, argument := range call.Arguments {
 		arguments = append(arguments, server.FillFor(loginName, argument))
 	}
-	cmd := Tool(ctx, server.Forge, getenv, arguments...)
+	cmd := Tool(ctx, lookup, server.Forge, getenv, arguments...)
 	cmd.Stdin = strings.NewReader(server.FillFor(loginName, call.Input))
 	out, err := child.Output(cmd, time.Second)
 	if found := regexp.MustCompile(call.Pattern).FindSubmatch(out); found != nil && err == nil {
@@ -108,8 +108,8 @@ func (r toolReply) failure(server forges.Server, loginName string) error {
 // Tool returns a command of a forge's tool that sees only the user's own logins. It runs outside any
 // repository, whose files could configure it, and without the variables that hold tokens, which it would
 // hand out for any server.
-func Tool(ctx context.Context, forge forges.Forge, getenv func(string) string, arguments ...string) *exec.Cmd {
-	cmd := searchpath.Command(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
+func Tool(ctx context.Context, lookup searchpath.Lookup, forge forges.Forge, getenv func(string) string, arguments ...string) *exec.Cmd {
+	cmd := lookup.Command(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
 	cmd.Dir = string(os.PathSeparator)
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
@@ -39,7 +40,7 @@ func TestNewLoginIsAdvisedOnlyIfItHelps(t *testing.T) {
 		"older, by browser":   {older + "echo username=oauth2; echo password=made-up", "made-up this glab is too old", false},
 	} {
 		install(t, "glab", c.script)
-		token, err := Find(t.Context(), server, func(string) string { return "" })
+		token, err := Find(t.Context(), searchpath.Lookup{}, server, func(string) string { return "" })
 		said := token.Value + " " + token.Renewal(server)
 		if err != nil {
 			said = forges.TextForPerson(err)
@@ -61,7 +62,7 @@ func TestSSHHostLeadsToItsServer(t *testing.T) {
 	}
 	t.Setenv("GLAB_CONFIG_DIR", folder)
 	for host, want := range map[string]string{"shell.test": "lab.test", "git.tea.test": "tea.test", "other.test": "", "": ""} {
-		if got := ServerOfSSHHost(t.Context(), host, os.Getenv); got != want {
+		if got := ServerOfSSHHost(t.Context(), searchpath.Lookup{}, host, os.Getenv); got != want {
 			t.Errorf("%q leads to %q, want %q", host, got, want)
 		}
 	}

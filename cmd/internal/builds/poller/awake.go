@@ -31,7 +31,7 @@ func (p *poller) keepAwake(ctx context.Context) (problems []string) {
 	}
 	if p.hold.roundsLeft == 0 {
 		p.hold.Release()
-	} else if err := p.hold.Keep(ctx, program, p.KeepAwake); err != nil {
+	} else if err := p.hold.Keep(ctx, p.Lookup, program, p.KeepAwake); err != nil {
 		return []string{"this machine may go to sleep while agents wait: " + err.Error()}
 	}
 	return nil

@@ -16,8 +16,8 @@ func (p *poller) branchesInScope(ctx context.Context) []session.Upstream {
 	if p.Folder == "" {
 		return all
 	}
-	if here, err := git.UpstreamOf(ctx, p.Folder); err == nil {
+	if here, err := git.UpstreamOf(ctx, p.Lookup, p.Folder); err == nil {
 		all = append(all, here)
 	}
-	return append(all, git.PushedFrom(ctx, p.Folder, p.PushedSince)...)
+	return append(all, git.PushedFrom(ctx, p.Lookup, p.Folder, p.PushedSince)...)
 }

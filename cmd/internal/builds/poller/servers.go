@@ -81,9 +81,9 @@ func (p *poller) resolveServer(ctx context.Context, server string) string {
 		return name
 	}
 	if _, asked := p.sshAliases[server]; !asked {
-		name := canonicalServer(cmp.Or(sshHostname(ctx, server), p.sessions.Servers().RealServers()[server], server))
+		name := canonicalServer(cmp.Or(sshHostname(ctx, p.Lookup, server), p.sessions.Servers().RealServers()[server], server))
 		if !p.isConfiguredServer(name) {
-			name = cmp.Or(login.ServerOfSSHHost(ctx, name, p.Getenv), name)
+			name = cmp.Or(login.ServerOfSSHHost(ctx, p.Lookup, name, p.Getenv), name)
 		}
 		p.sshAliases[server] = name
 	}
@@ -104,13 +104,13 @@ func canonicalServer(server string) string {
 // sshHostname returns the host name that ssh's configuration gives an alias, or "" if ssh gives no
 // answer. ssh -G opens no connection, but its configuration can run commands that contain the name,
 // so only a plain name is passed to it.
-func sshHostname(ctx context.Context, alias string) string {
+func sshHostname(ctx context.Context, lookup searchpath.Lookup, alias string) string {
 	if !forges.IsValidServerName(alias) {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	cmd := searchpath.Command(ctx, "ssh", "-G", alias)
+	cmd := lookup.Command(ctx, "ssh", "-G", alias)
 	settings, _ := child.Output(cmd, time.Second) // if ssh is missing or fails, it prints no host name
 	for line := range strings.Lines(string(settings)) {
 		if name, ok := strings.CutPrefix(line, "hostname "); ok {

@@ -23,7 +23,7 @@ type token struct {
 }
 
 func (c *Client) findToken(ctx context.Context) (token, error) {
-	found, err := login.FindFor(ctx, c.Server, c.name, c.Getenv)
+	found, err := login.FindFor(ctx, c.Lookup, c.Server, c.name, c.Getenv)
 	if err != nil {
 		return token{}, builds.LoginError{Cause: builds.LoginMissing, Err: err}
 	}

@@ -87,7 +87,7 @@ func doctorDeps(env *cli.Env) doctor.Deps {
 	}
 	if env.Net != nil {
 		deps.AskAccount = func(ctx context.Context, server forges.Server) (string, error) {
-			return env.Net.AskAccount(ctx, server, builds.Process{Version: env.Version, Getenv: env.Getenv, Now: time.Now, Note: env.Note})
+			return env.Net.AskAccount(ctx, server, builds.Process{Version: env.Version, Getenv: env.Getenv, Lookup: env.Lookup, Now: time.Now, Note: env.Note})
 		}
 	}
 	return deps

@@ -119,6 +119,7 @@ func setupDeps(env *cli.Env) setup.Deps {
 		DatabaseAt: func(flags []string) setup.Database { return env.WithFlags(flags) },
 		Executable: os.Executable,
 		Getenv:     env.Getenv,
+		Lookup:     env.Lookup,
 		Person:     cli.Person(""),
 	}
 }

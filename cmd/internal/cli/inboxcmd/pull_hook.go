@@ -112,7 +112,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	request.Program = env.MailCommand(h, request.MaxBytes-hook.LeadBytes())
 
 	hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable()))
-	env.FilterPath(cmd, hook.StartFolder)
+	env.FilterPath(hook.StartFolder)
 	if hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()

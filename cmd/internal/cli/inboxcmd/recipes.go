@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
@@ -104,7 +105,7 @@ type subscriptionName struct {
 // useRecipe applies --recipe, if it was given. It takes the values of --queue, --filter and
 // --template from the recipe unless the user gave them, and marks all three flags as changed. It
 // returns the proposed name of the subscription.
-func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscriptionName, error) {
+func (f *subscribeFlags) useRecipe(env *cli.Env, cmd *cobra.Command, args []string) (subscriptionName, error) {
 	flags, name := cmd.Flags(), subscriptionName{isExplicit: len(args) > 0}
 	if name.isExplicit {
 		name.name = args[0]
@@ -134,7 +135,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 		r.Filter = f.filter
 	}
 	if f.recipe.here {
-		if r, err = name.limitToBranch(cmd.Context(), r); err != nil {
+		if r, err = name.limitToBranch(cmd.Context(), env.Lookup, r); err != nil {
 			return name, err
 		}
 	}
@@ -154,7 +155,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 
 // limitToBranch returns the recipe restricted to the branch of the working directory, and records
 // that branch in n.
-func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) (recipes.Recipe, error) {
+func (n *subscriptionName) limitToBranch(ctx context.Context, lookup searchpath.Lookup, r recipes.Recipe) (recipes.Recipe, error) {
 	if !r.HasBranch() {
 		return r, cli.Usage("leave --here out", "the events of %s have no branch", r.Name)
 	}
@@ -164,7 +165,7 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 		return r, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
 	n.worktree = git.Worktree(folder)
-	upstream, err := git.UpstreamOf(ctx, folder)
+	upstream, err := git.UpstreamOf(ctx, lookup, folder)
 	if err != nil {
 		return r, err
 	}

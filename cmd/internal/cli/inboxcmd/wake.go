@@ -77,7 +77,7 @@ session, or when the session is not interactive, as with "claude -p".`,
 				return nil
 			}
 			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
-			env.FilterPath(cmd, waking.StartFolder)
+			env.FilterPath(waking.StartFolder)
 			err = wakeSession(cmd.Context(), env, waking)
 			recordFailure(env, &waking.Hook, "waiter", err)
 			return err

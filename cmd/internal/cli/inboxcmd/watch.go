@@ -99,7 +99,7 @@ func (f *watchFlags) runForSessions(ctx context.Context, env *cli.Env, scope bui
 func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, scope builds.Scope) error {
 	watch := builds.Watch{
 		Builds: s.Builds, Scope: scope, Once: f.once, IsLook: f.once && f.sessions, User: cli.Person(""), ReadSettings: watchSettings(env),
-		Process:    builds.Process{Version: env.Version, Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note},
+		Process:    builds.Process{Version: env.Version, Getenv: env.Getenv, Lookup: env.Lookup, Now: env.Clock.Now, Note: env.Note},
 		RoundEnded: func() {},
 		Published: func(id int64, text string) {
 			line, _, _ := strings.Cut(text, "\n")

@@ -88,7 +88,7 @@ type run struct {
 // Keep starts a result of [Program], which ends after limit at the latest. It does nothing while the last one
 // runs and has more than half of its time left. Keep returns an error if the program cannot be started, or if
 // the last one has failed.
-func (h *Hold) Keep(ctx context.Context, program string, limit time.Duration) (err error) {
+func (h *Hold) Keep(ctx context.Context, lookup searchpath.Lookup, program string, limit time.Duration) (err error) {
 	age := time.Since(h.current.started)
 	if !h.current.goesOn() {
 		if failed := h.current.end(); failed != nil && age < limit {
@@ -99,7 +99,7 @@ func (h *Hold) Keep(ctx context.Context, program string, limit time.Duration) (e
 	}
 
 	ctx, stop := context.WithCancel(ctx)
-	cmd := searchpath.Command(ctx, program, arguments(program, limit)...)
+	cmd := lookup.Command(ctx, program, arguments(program, limit)...)
 	_, failed := cmd.StdinPipe() // it stays open until Wait returns
 	if failed == nil {
 		failed = cmd.Start()

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // standIns puts scripts with these names on an otherwise empty PATH. Each writes its process id and its
@@ -66,7 +68,7 @@ func TestOneBoundedProgramRunsUntilTheRelease(t *testing.T) {
 	} {
 		log := standIns(t, "read line", program)
 		var hold Hold
-		if err := errors.Join(hold.Keep(t.Context(), program, time.Hour), hold.Keep(t.Context(), program, time.Hour)); err != nil {
+		if err := errors.Join(hold.Keep(t.Context(), searchpath.Lookup{}, program, time.Hour), hold.Keep(t.Context(), searchpath.Lookup{}, program, time.Hour)); err != nil {
 			t.Fatal(err)
 		}
 		var text []byte
@@ -87,7 +89,7 @@ func TestNextProgramStartsWhileTheLastOneStillRuns(t *testing.T) {
 	standIns(t, "read line", "caffeinate")
 	var hold Hold
 	for range 3 {
-		if err := hold.Keep(t.Context(), "caffeinate", time.Hour); err != nil {
+		if err := hold.Keep(t.Context(), searchpath.Lookup{}, "caffeinate", time.Hour); err != nil {
 			t.Fatal(err)
 		}
 		hold.current.started = time.Now().Add(-31 * time.Minute)
@@ -106,7 +108,7 @@ func TestFailureOfTheProgramIsReported(t *testing.T) {
 	var hold Hold
 	defer hold.Release()
 	eventually(t, "the error", func() bool {
-		err := hold.Keep(t.Context(), "caffeinate", time.Hour)
+		err := hold.Keep(t.Context(), searchpath.Lookup{}, "caffeinate", time.Hour)
 		return err != nil && err.Error() == "caffeinate has failed: exit status 3"
 	})
 }

@@ -1,7 +1,7 @@
 // Package searchpath finds programs on the PATH, except in the folders to which a sandboxed agent can write. Hooks
 // and the processes that they start run outside the sandbox, so they must run nothing from there (HOOK-9).
 //
-// [Filter] in filter.go is the rule. [Command] in command.go applies the filter that a process has chosen.
+// [Filter] in filter.go is the rule. [Lookup] in lookup.go applies the filter that a process has chosen.
 package searchpath
 
 import (

@@ -50,9 +50,9 @@ func newMachine(t *testing.T) (root string) {
 	return root
 }
 
-// choiceFor guards the start folders, unless they hold the home folder.
-func choiceFor(root, startFolder string) searchpath.Choice {
-	return searchpath.Choice{
+// lookupFor guards the start folders, unless they hold the home folder.
+func lookupFor(root, startFolder string) searchpath.Lookup {
+	return searchpath.Lookup{
 		StartFolder: func() string { return startFolder },
 		NewFilter:   func(folders ...string) *searchpath.Filter { return searchpath.NewFilter(folders, root+"/home") },
 	}
@@ -89,8 +89,8 @@ func TestWhichCopyOfAProgramRuns(t *testing.T) {
 		}
 		t.Setenv("PATH", row.firstEntry+":"+root+"/home/bin:"+root+"/usr/bin")
 
-		ctx := searchpath.WithChoice(t.Context(), choiceFor(root, row.session))
-		out, err := searchpath.Command(ctx, row.program).Output()
+		lookup := lookupFor(root, row.session)
+		out, err := lookup.Command(t.Context(), row.program).Output()
 		if got := strings.TrimSpace(string(out)); got != row.want || err != nil {
 			t.Errorf("%s: got %q (%v), want %q", row.name, got, err, row.want)
 		}
@@ -101,17 +101,17 @@ func TestWhichCopyOfAProgramRuns(t *testing.T) {
 func TestARefusedProgramIsToldFromAMissingOne(t *testing.T) {
 	root := newMachine(t)
 	t.Setenv("PATH", root+"/home/app/bin")
-	ctx := searchpath.WithChoice(t.Context(), choiceFor(root, root+"/home/app"))
+	lookup := lookupFor(root, root+"/home/app")
 
-	err := searchpath.Command(ctx, "tool").Run()
+	err := lookup.Command(t.Context(), "tool").Run()
 	want := searchpath.RefusedError{Path: root + "/home/app/bin/tool", Folder: root + "/home/app"}
 	if refused, isRefused := errors.AsType[*searchpath.RefusedError](err); !isRefused || *refused != want {
 		t.Errorf("got %v, want %v", err, &want)
 	}
-	if err := searchpath.Command(ctx, "other").Run(); !errors.Is(err, exec.ErrNotFound) {
+	if err := lookup.Command(t.Context(), "other").Run(); !errors.Is(err, exec.ErrNotFound) {
 		t.Errorf("a missing program gives %v", err)
 	}
-	if err := searchpath.Command(t.Context(), "tool").Run(); err != nil {
+	if err := (searchpath.Lookup{}).Command(t.Context(), "tool").Run(); err != nil {
 		t.Errorf("without a filter, got %v", err)
 	}
 }
@@ -119,14 +119,14 @@ func TestARefusedProgramIsToldFromAMissingOne(t *testing.T) {
 // Rules: HOOK-9.3
 func TestABackgroundProcessGuardsTheFolderFromWhichItHasItsPath(t *testing.T) {
 	inherit := func(startFolder string) {
-		ctx := searchpath.WithChoice(t.Context(), choiceFor("", startFolder))
-		name, value, _ := strings.Cut(searchpath.BackgroundEnviron(ctx, nil)[0], "=")
+		lookup := lookupFor("", startFolder)
+		name, value, _ := strings.Cut(lookup.BackgroundEnviron(nil)[0], "=")
 		t.Setenv(name, value)
 	}
 	inherit("/hook")
 	inherit("/poller")
 
-	got := searchpath.StartFolders(searchpath.WithChoice(t.Context(), choiceFor("", "/notifier")))
+	got := lookupFor("", "/notifier").StartFolders()
 	if want := []string{"/notifier", "/hook"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
@@ -135,7 +136,7 @@ func pathForJobs(owner tasks.Owner) string {
 
 func currentProject(ctx context.Context) tasks.Project {
 	worktree := git.Worktree(currentFolder())
-	firstCommit, origin := git.Origins(ctx, worktree)
+	firstCommit, origin := git.Origins(ctx, searchpath.Lookup{}, worktree) // a runner uses the whole PATH
 	return tasks.NewProject(git.Resolve(git.MainWorktree(worktree)), firstCommit, origin)
 }
 

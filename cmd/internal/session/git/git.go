@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
@@ -129,27 +130,27 @@ func Fingerprint(paths []string) string {
 
 // UpstreamOf returns the branch that git push would write to in a folder. If git push has no
 // target, it returns the branch with the local name on origin (SES-9).
-func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
-	head, err := run(ctx, folder, "symbolic-ref", "HEAD")
+func UpstreamOf(ctx context.Context, lookup searchpath.Lookup, folder string) (session.Upstream, error) {
+	head, err := run(ctx, lookup, folder, "symbolic-ref", "HEAD")
 	if err != nil {
 		head = branchToReturnTo(gitFolder(ProjectRoot(folder)))
 	}
 	if head == "" {
 		return session.Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
-	settings, err := readSettings(ctx, folder)
+	settings, err := readSettings(ctx, lookup, folder)
 	if err != nil {
 		return session.Upstream{}, &domain.Error{Text: "--here cannot read the settings of git", Err: err}
 	}
 	local := strings.TrimPrefix(head, heads)
 	remote, branch := pushTarget(local, settings, func(remote, branch string) bool { return wasPushedTo(folder, local, remote+"/"+branch) })
-	return upstreamOnRemote(ctx, folder, remote, branch)
+	return upstreamOnRemote(ctx, lookup, folder, remote, branch)
 }
 
 // readSettings returns the values of those settings that decide where a push goes, by their keys.
-func readSettings(ctx context.Context, folder string) (map[string][]string, error) {
+func readSettings(ctx context.Context, lookup searchpath.Lookup, folder string) (map[string][]string, error) {
 	const keys = `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.(push|fetch|url)))$`
-	listed, err := run(ctx, folder, "config", "--get-regexp", keys)
+	listed, err := run(ctx, lookup, folder, "config", "--get-regexp", keys)
 	if err != nil && !exited(err, 1) { // 1: there are none
 		return nil, err
 	}
@@ -163,10 +164,10 @@ func readSettings(ctx context.Context, folder string) (map[string][]string, erro
 
 // upstreamOnRemote returns the server and the repository of a branch on a remote. remote is a name
 // or an address.
-func upstreamOnRemote(ctx context.Context, folder, remote, branch string) (_ session.Upstream, err error) {
+func upstreamOnRemote(ctx context.Context, lookup searchpath.Lookup, folder, remote, branch string) (_ session.Upstream, err error) {
 	address := remote // gh pr checkout stores the address of a fork in place of a name
 	if repositoryName(remote) == "" {
-		address, err = run(ctx, folder, "remote", "get-url", "--push", "--", remote)
+		address, err = run(ctx, lookup, folder, "remote", "get-url", "--push", "--", remote)
 	}
 	repository := repositoryName(address)
 	if repository == "" {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
@@ -21,26 +22,26 @@ type Head struct {
 }
 
 // HeadOf returns the Head of the worktree that contains a folder.
-func HeadOf(ctx context.Context, folder string) (head Head, err error) {
+func HeadOf(ctx context.Context, lookup searchpath.Lookup, folder string) (head Head, err error) {
 	folder, _ = syspath.Abs(folder) // without a working folder, git fails
-	if head.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
+	if head.Commit, err = run(ctx, lookup, folder, "rev-parse", "--verify", "HEAD"); err != nil {
 		return head, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
-	head.PushedTo = branchesWith(ctx, folder, head.Commit)
-	if head.Target, err = UpstreamOf(ctx, folder); err != nil && len(head.PushedTo) == 0 {
+	head.PushedTo = branchesWith(ctx, lookup, folder, head.Commit)
+	if head.Target, err = UpstreamOf(ctx, lookup, folder); err != nil && len(head.PushedTo) == 0 {
 		return head, &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to a server first"}
 	}
 	return head, nil
 }
 
 // branchesWith returns the branches to which a commit was pushed in the last 24 hours, the latest first.
-func branchesWith(ctx context.Context, folder, commit string) (branches []session.Upstream) {
+func branchesWith(ctx context.Context, lookup searchpath.Lookup, folder, commit string) (branches []session.Upstream) {
 	remotes := Remotes{}
 	for _, push := range recentPushes(HistoryOf(Worktree(folder)), time.Now().Add(-24*time.Hour)) {
 		if push.Commit != commit {
 			continue
 		}
-		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the other pushes still count
+		if branch, _ := remotes.Upstream(ctx, lookup, folder, push); branch.Repo != "" { // after an error, the other pushes still count
 			branches = append(branches, branch)
 		}
 	}
@@ -49,14 +50,14 @@ func branchesWith(ctx context.Context, folder, commit string) (branches []sessio
 
 // PushedFrom returns the branches that were pushed after since from the worktree of a folder. A
 // push counts if that worktree has had the pushed commit checked out.
-func PushedFrom(ctx context.Context, folder string, since time.Time) (branches []session.Upstream) {
+func PushedFrom(ctx context.Context, lookup searchpath.Lookup, folder string, since time.Time) (branches []session.Upstream) {
 	folder, _ = syspath.Abs(folder) // without a working folder there are none
 	history, remotes := HistoryOf(Worktree(folder)), Remotes{}
 	for _, push := range recentPushes(history, since) {
 		if !history.Sighting(push.Commit).Had {
 			continue
 		}
-		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the next call tries again
+		if branch, _ := remotes.Upstream(ctx, lookup, folder, push); branch.Repo != "" { // after an error, the next call tries again
 			branches = append(branches, branch)
 		}
 	}
@@ -74,11 +75,11 @@ func recentPushes(history History, since time.Time) []Push {
 type Remotes map[string]session.Upstream
 
 // Upstream returns the branch on a server that a push has written. It is zero for a local remote.
-func (r Remotes) Upstream(ctx context.Context, worktree string, push Push) (session.Upstream, error) {
+func (r Remotes) Upstream(ctx context.Context, lookup searchpath.Lookup, worktree string, push Push) (session.Upstream, error) {
 	branch, known := r[push.Remote]
 	if !known {
 		var err error
-		branch, err = upstreamOnRemote(ctx, worktree, push.Remote, "")
+		branch, err = upstreamOnRemote(ctx, lookup, worktree, push.Remote, "")
 		if err != nil && !errors.Is(err, ErrNoServer) {
 			return branch, errors.Unwrap(err)
 		}

@@ -18,10 +18,10 @@ import (
 // start. So callers must use only commands that read nothing but references, their logs and the
 // configuration. A sandbox that protects .git still lets a command turn a plain folder into a bare
 // repository, so git is told to ignore those.
-func run(ctx context.Context, folder string, args ...string) (string, error) {
+func run(ctx context.Context, lookup searchpath.Lookup, folder string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	cmd := searchpath.Command(ctx, "git", append([]string{"--no-pager", "-c", "safe.bareRepository=explicit", "-C", folder}, args...)...)
+	cmd := lookup.Command(ctx, "git", append([]string{"--no-pager", "-c", "safe.bareRepository=explicit", "-C", folder}, args...)...)
 	cmd.Env = append(cmd.Environ(),
 		"GIT_NO_LAZY_FETCH=1", // a partial clone fetches the objects that it lacks
 		"GIT_ALLOW_PROTOCOL=", // older versions of git ignore the variable above, so allow no transport

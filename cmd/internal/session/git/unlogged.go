@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // maxOperands bounds how often git runs for one push.
@@ -14,8 +16,8 @@ const maxOperands = 8
 // reflog entry. That happens in a shallow clone, with the reftable format, and in a push to a URL
 // instead of a named remote. Unlogged cannot know whether the push has succeeded, or has run at
 // all. The field At of the results is zero.
-func Unlogged(ctx context.Context, worktree string, operands []string) (pushes []Push, err error) {
-	settings, err := readSettings(ctx, worktree)
+func Unlogged(ctx context.Context, lookup searchpath.Lookup, worktree string, operands []string) (pushes []Push, err error) {
+	settings, err := readSettings(ctx, lookup, worktree)
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +25,7 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 	remoteAt := slices.IndexFunc(operands, func(word string) bool {
 		return len(settings["remote."+word+".url"]) > 0 || isAddress(word)
 	})
-	local := currentBranch(ctx, worktree)
+	local := currentBranch(ctx, lookup, worktree)
 	remote, branch := pushTarget(local, settings, func(string, string) bool { return false })
 	refspecs := []string{"HEAD:" + branch}
 	if remoteAt >= 0 {
@@ -44,7 +46,7 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 		if !writesBranch || isLogged {
 			continue
 		}
-		commit, err := commitOf(ctx, worktree, source)
+		commit, err := commitOf(ctx, lookup, worktree, source)
 		if err != nil {
 			return pushes, err
 		}
@@ -77,25 +79,25 @@ func tracks(refspecs []string, branch string) bool {
 
 // currentBranch returns the branch of a worktree, or "" if HEAD is detached. Unlike CheckedOut, it
 // also works with a reftable.
-func currentBranch(ctx context.Context, worktree string) string {
+func currentBranch(ctx context.Context, lookup searchpath.Lookup, worktree string) string {
 	if branch := CheckedOut(worktree); branch != "" {
 		return branch
 	}
-	head, _ := run(ctx, worktree, "symbolic-ref", "HEAD") // with a reftable, the HEAD file names no branch
+	head, _ := run(ctx, lookup, worktree, "symbolic-ref", "HEAD") // with a reftable, the HEAD file names no branch
 	return strings.TrimPrefix(head, heads)
 }
 
 // commitOf returns the commit of HEAD or of a local branch, or "" if there is none. It passes git
 // only the plain name of a reference. An expression such as main~1 would make git read objects,
 // which the callers of run must avoid.
-func commitOf(ctx context.Context, worktree, source string) (string, error) {
+func commitOf(ctx context.Context, lookup searchpath.Lookup, worktree, source string) (string, error) {
 	reference := heads + source
 	if isHead(source) {
 		reference = "HEAD"
 	} else if !isBranch(source) {
 		return "", nil
 	}
-	commit, err := run(ctx, worktree, "rev-parse", "--verify", "--quiet", reference)
+	commit, err := run(ctx, lookup, worktree, "rev-parse", "--verify", "--quiet", reference)
 	if exited(err, 1) || err == nil && !isCommit(commit) {
 		return "", nil
 	}
@@ -103,12 +105,12 @@ func commitOf(ctx context.Context, worktree, source string) (string, error) {
 }
 
 // KnowsCommit reports whether a commit is or was checked out in a worktree, or is the head of a local branch.
-func KnowsCommit(ctx context.Context, worktree, branch, commit string) bool {
+func KnowsCommit(ctx context.Context, lookup searchpath.Lookup, worktree, branch, commit string) bool {
 	if HistoryOf(worktree).Sighting(commit).Had {
 		return true
 	}
-	head, headErr := commitOf(ctx, worktree, "HEAD")
-	tip, tipErr := commitOf(ctx, worktree, branch)
+	head, headErr := commitOf(ctx, lookup, worktree, "HEAD")
+	tip, tipErr := commitOf(ctx, lookup, worktree, branch)
 	if errors.Join(headErr, tipErr) != nil || commit == "" {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -66,7 +67,7 @@ func TestPushesToABranchAreFoundFromAnyWorktreeButFetchesAreNot(t *testing.T) {
 	home, err := inNewHome(t, withPushedFix+"onServer && git fetch -q && git worktree add -q --detach ../mine origin/main && cd ../mine && commit mine && git push -q origin HEAD:main")
 	folders := []string{filepath.Join(home, "app"), filepath.Join(home, "mine")}
 	recent, future := CommitsPushedTo(folders, "main", time.Now().Add(-time.Hour)), CommitsPushedTo(folders, "main", time.Now().Add(time.Hour))
-	if head, _ := run(t.Context(), folders[1], "rev-parse", "HEAD"); len(recent) != 2 || recent[0] != head || future != nil || err != nil {
+	if head, _ := run(t.Context(), searchpath.Lookup{}, folders[1], "rev-parse", "HEAD"); len(recent) != 2 || recent[0] != head || future != nil || err != nil {
 		t.Errorf("got %q and %q (%v)", recent, future, err)
 	}
 }

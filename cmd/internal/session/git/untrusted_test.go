@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // trapped is a partial clone in which every setting that can name a program names one that leaves a
@@ -56,21 +58,21 @@ func inNewHome(t *testing.T, script string) (home string, err error) {
 
 // askEverything calls each function of this package that starts git or reads its files.
 func askEverything(ctx context.Context, worktree string) (answers int) {
-	if branch, _ := UpstreamOf(ctx, worktree); branch.Repo != "" {
+	if branch, _ := UpstreamOf(ctx, searchpath.Lookup{}, worktree); branch.Repo != "" {
 		answers++
 	}
-	if head, _ := HeadOf(ctx, worktree); head.Commit != "" {
+	if head, _ := HeadOf(ctx, searchpath.Lookup{}, worktree); head.Commit != "" {
 		answers++
 	}
 	for _, remote := range []string{"origin", "helper", "folder"} {
-		pushes, _ := Unlogged(ctx, worktree, []string{remote, "topic", "topic~1:a", "topic^{tree}:b", "HEAD^:c", ":/one:d", "x-g1234567"})
+		pushes, _ := Unlogged(ctx, searchpath.Lookup{}, worktree, []string{remote, "topic", "topic~1:a", "topic^{tree}:b", "HEAD^:c", ":/one:d", "x-g1234567"})
 		for _, push := range pushes {
-			_, _ = Remotes{}.Upstream(ctx, worktree, push)
+			_, _ = Remotes{}.Upstream(ctx, searchpath.Lookup{}, worktree, push)
 			answers++
 		}
 	}
-	KnowsCommit(ctx, worktree, "topic", "1212121212121212121212121212121212121212")
-	PushedFrom(ctx, worktree, time.Time{})
+	KnowsCommit(ctx, searchpath.Lookup{}, worktree, "topic", "1212121212121212121212121212121212121212")
+	PushedFrom(ctx, searchpath.Lookup{}, worktree, time.Time{})
 	Repository(commonFolder(worktree)).RemotesChanged()
 	Repository(commonFolder(worktree)).PushesOf([]string{"main"}, time.Time{})
 	return answers
@@ -92,7 +94,7 @@ func TestNoSettingOfARepositoryStartsAProgram(t *testing.T) {
 			if answers := askEverything(t.Context(), worktree); answers < 4 {
 				t.Errorf("git has answered only %d times", answers)
 			}
-			_, _ = run(t.Context(), worktree, "cat-file", "-t", "topic") // even a question about an object is safe
+			_, _ = run(t.Context(), searchpath.Lookup{}, worktree, "cat-file", "-t", "topic") // even a question about an object is safe
 			if ran, err := os.ReadFile(filepath.Join(home, "ran")); err == nil {
 				t.Fatalf("git has started:\n%s", ran)
 			}

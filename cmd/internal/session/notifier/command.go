@@ -17,11 +17,11 @@ const commandTime = 10 * time.Second
 // Run runs a command once, without a shell. The text is on standard input and in TUNDISH_TEXT, and
 // never among the arguments. The link, which may be empty, is in TUNDISH_LINK.
 // A command that takes too long is killed with its children (NOTIFY-4).
-func Run(ctx context.Context, command []string, folder, text, link string) error {
+func Run(ctx context.Context, lookup searchpath.Lookup, command []string, folder, text, link string) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	var stderr strings.Builder
-	cmd := searchpath.Command(ctx, command[0], command[1:]...)
+	cmd := lookup.Command(ctx, command[0], command[1:]...)
 	cmd.Dir = folder
 	cmd.Env = append(cmd.Environ(), notify.TextVariable+"="+text, notify.LinkVariable+"="+link)
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second

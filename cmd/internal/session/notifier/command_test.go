@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 // The child holds a FIFO open, so reading that ends only when the child does.
@@ -22,7 +24,7 @@ func TestAStoppedCommandLeavesNoChildren(t *testing.T) {
 	defer timeOut()
 	ended := make(chan error)
 	go func() {
-		ended <- Run(ctx, []string{"sh", "-c", "(sleep 30; echo survived) >fifo & wait"}, folder, "tundish: text", "")
+		ended <- Run(ctx, searchpath.Lookup{}, []string{"sh", "-c", "(sleep 30; echo survived) >fifo & wait"}, folder, "tundish: text", "")
 	}()
 	fifo, err := os.Open(filepath.Join(folder, "fifo"))
 	if err != nil {

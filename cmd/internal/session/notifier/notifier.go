@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/domain/notify"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/cmd/internal/session/singleton"
 	"github.com/tundish-go/tundish/domain"
@@ -22,6 +23,7 @@ import (
 // Notifier holds the notifier's lock and runs its commands. Its methods belong to one goroutine.
 type Notifier struct {
 	store    *records.Store
+	lookup   searchpath.Lookup
 	lock     *singleton.Lock
 	pulse    rules.Pulse
 	outage   notify.Outage
@@ -34,11 +36,15 @@ type Notifier struct {
 }
 
 // Supervisor observes the notifier of one store. The notifier itself must not use it.
-type Supervisor struct{ process singleton.Singleton }
+type Supervisor struct {
+	process singleton.Singleton
+	lookup  searchpath.Lookup
+}
 
-// For returns the Supervisor for a store. release is the version of this program.
-func For(store *records.Store, release string) Supervisor {
-	return Supervisor{singleton.Singleton{Store: store, Files: store.NotifierFiles(), Release: release}}
+// For returns the Supervisor for a store. release is the version of this program, and lookup finds the
+// notifier's commands.
+func For(store *records.Store, release string, lookup searchpath.Lookup) Supervisor {
+	return Supervisor{singleton.Singleton{Store: store, Files: store.NotifierFiles(), Release: release}, lookup}
 }
 
 // Runs reports whether a notifier is running.
@@ -57,7 +63,7 @@ func (s Supervisor) Take(ctx context.Context) (*Notifier, error) {
 	if lock == nil {
 		return nil, err
 	}
-	return &Notifier{store: s.process.Store, lock: lock}, nil
+	return &Notifier{store: s.process.Store, lookup: s.lookup, lock: lock}, nil
 }
 
 // HoldsLock reports whether this process is still the notifier. A newer program may have replaced
@@ -148,7 +154,7 @@ func (n *Notifier) startDue(
 		n.running.Add(1)
 		n.commands.Go(func() {
 			defer n.running.Add(-1)
-			failure := Run(ctx, command, folder, notification.Text, notification.Entries[0].Link)
+			failure := Run(ctx, n.lookup, command, folder, notification.Text, notification.Entries[0].Link)
 			n.recordOutcome(ctx, notification, failure, now())
 		})
 	}

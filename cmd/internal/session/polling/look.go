@@ -18,5 +18,5 @@ func (p Supervisor) StartLook(ctx context.Context, command []string) bool {
 	if len(store.ClosedPushes().Recent(time.Now().Unix())) == 0 || p.PollerPID() != 0 || !store.ClaimLook(ctx, lookInterval) {
 		return false
 	}
-	return process.Spawn(ctx, command, p.sessions.Home, nil) == nil
+	return process.Spawn(ctx, p.sessions.Lookup, command, p.sessions.Home, nil) == nil
 }

@@ -34,10 +34,10 @@ func Exists(id int) bool {
 
 // Spawn starts a command that outlives this process, its group and its terminal. The command is
 // started by a shell that exits at once, so this process need not reap the command.
-func Spawn(ctx context.Context, command []string, folder string, log *os.File) error {
+func Spawn(ctx context.Context, lookup searchpath.Lookup, command []string, folder string, log *os.File) error {
 	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command...)...)
 	cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{Setsid: true}
-	cmd.Env = searchpath.BackgroundEnviron(ctx, cmd.Environ())
+	cmd.Env = lookup.BackgroundEnviron(cmd.Environ())
 	if log != nil {
 		cmd.Stderr = log
 	}

@@ -55,11 +55,11 @@ func UntilEnd(ctx context.Context) (until context.Context, stop func()) {
 // Spawn starts a command that outlives this process and its console. The command also leaves this
 // process's job object, if the job allows that. It gets a hidden console, because without a console
 // each git process that it starts would open a window.
-func Spawn(ctx context.Context, command []string, folder string, log *os.File) (err error) {
+func Spawn(ctx context.Context, lookup searchpath.Lookup, command []string, folder string, log *os.File) (err error) {
 	for _, leave := range []uint32{windows.CREATE_BREAKAWAY_FROM_JOB, 0} {
 		cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], command[1:]...)
 		cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP | leave}
-		cmd.Env = searchpath.BackgroundEnviron(ctx, cmd.Environ())
+		cmd.Env = lookup.BackgroundEnviron(cmd.Environ())
 		if log != nil {
 			cmd.Stderr = log
 		}

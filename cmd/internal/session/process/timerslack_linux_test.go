@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 )
 
 func TestOnlyTheSpawnedProcessGetsTimerSlack(t *testing.T) {
@@ -23,7 +25,7 @@ func TestOnlyTheSpawnedProcessGetsTimerSlack(t *testing.T) {
 	}
 	defer output.Close()
 
-	err = Spawn(t.Context(), []string{"sh", "-c", "cat /proc/self/timerslack_ns >&2"}, t.TempDir(), log)
+	err = Spawn(t.Context(), searchpath.Lookup{}, []string{"sh", "-c", "cat /proc/self/timerslack_ns >&2"}, t.TempDir(), log)
 	if err = errors.Join(err, log.Close()); err != nil {
 		t.Fatal(err)
 	}

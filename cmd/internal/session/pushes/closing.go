@@ -37,7 +37,7 @@ func (f *Finder) FindLastPushes(ctx context.Context, in *app.Internal, query Que
 		if slices.Contains(searchable, s) {
 			work := f.sessions.Records.Work(s)
 			var foundPushes []rules.FoundPush
-			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, remotesChangedAt), s.ClosedAt().UnixMicro())
+			foundPushes, searchErr = search(ctx, f.sessions.Lookup, s, work, changedRepositories(work, remotesChangedAt), s.ClosedAt().UnixMicro())
 			f.attribute(rivals, s, foundPushes, now)
 		}
 		for c, push := range f.resolveCandidates(ctx, query, s, now) {

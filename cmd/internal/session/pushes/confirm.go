@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 )
 
@@ -49,7 +50,7 @@ func (f *Finder) resolveCandidates(ctx context.Context, query QueryHead, s *rule
 		if _, isEarly := f.nextQuery[c]; isEarly {
 			continue
 		}
-		response := queryCandidate(ctx, query, c)
+		response := queryCandidate(ctx, f.sessions.Lookup, query, c)
 		switch push, pending := response.Resolve(c, now); {
 		case response.IsUnwatchedMirror(s, c):
 			resolved[c] = nil
@@ -62,12 +63,12 @@ func (f *Finder) resolveCandidates(ctx context.Context, query QueryHead, s *rule
 	return resolved
 }
 
-func queryCandidate(ctx context.Context, query QueryHead, c rules.Candidate) rules.Confirmation {
+func queryCandidate(ctx context.Context, lookup searchpath.Lookup, query QueryHead, c rules.Candidate) rules.Confirmation {
 	response := query(ctx, c.Upstream)
 	if response.Head != "" && response.Head != c.Commit {
 		ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 		defer cancel()
-		response.KnownLocally = git.KnowsCommit(ctx, c.Worktree, c.Branch, response.Head)
+		response.KnownLocally = git.KnowsCommit(ctx, lookup, c.Worktree, c.Branch, response.Head)
 	}
 	return response
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
@@ -57,7 +58,7 @@ func (f *Finder) FindPushes(ctx context.Context, in *app.Internal, sessions ...*
 		}
 		s.Pushes = f.sessions.Records.Pushes(s)
 		var failed error
-		foundPushes[s], failed = search(ctx, s, work, repositories, math.MaxInt64)
+		foundPushes[s], failed = search(ctx, f.sessions.Lookup, s, work, repositories, math.MaxInt64)
 		if failed == nil && !slices.ContainsFunc(work.Worktrees(), isForbidden) {
 			searched = append(searched, s)
 		}
@@ -112,14 +113,14 @@ func InThisContainer(sessions []*rules.Session) []*rules.Session {
 
 // search returns the recent pushes in some repositories that would change the record of a session.
 // It ignores those after until, a Unix microsecond.
-func search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository, until int64) (foundPushes []rules.FoundPush, err error) {
+func search(ctx context.Context, lookup searchpath.Lookup, s *rules.Session, work rules.Work, repositories []*repository, until int64) (foundPushes []rules.FoundPush, err error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	for _, r := range repositories {
 		spellings := func() []string { return r.spellings(s) }
 		logged := r.Pushes(time.UnixMicro(work.SearchFrom()), spellings)
 		logged = slices.DeleteFunc(logged, func(push git.Push) bool { return push.At.Earliest > until })
-		found, failed := r.findPushes(ctx, s, work, logged, nil)
+		found, failed := r.findPushes(ctx, lookup, s, work, logged, nil)
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
 	return foundPushes, err
@@ -153,13 +154,13 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Internal, s *rules.Sessi
 			names = append(names, git.CheckedOut(worktree))
 		}
 		logged := r.PushesOf(git.BranchesIn(slices.Concat(names, call.Words)), time.UnixMicro(during.Earliest))
-		found, failed := r.findPushes(ctx, s, work, logged, git.BranchesIn(names))
+		found, failed := r.findPushes(ctx, f.sessions.Lookup, s, work, logged, git.BranchesIn(names))
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 		anyLogged = anyLogged || len(logged) > 0
 	}
 
 	if !anyLogged {
-		found, failed := findUnlogged(ctx, work, call, during)
+		found, failed := findUnlogged(ctx, f.sessions.Lookup, work, call, during)
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
 

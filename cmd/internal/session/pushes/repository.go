@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 )
 
@@ -78,7 +79,7 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 // findPushes returns the pushes from git's logs that would change what the session s has recorded
 // about its branches. The evidence that s made a push comes from work, which says when and where s
 // has worked. named lists the branches that s has just told git to push.
-func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (foundPushes []rules.FoundPush, err error) {
+func (r *repository) findPushes(ctx context.Context, lookup searchpath.Lookup, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (foundPushes []rules.FoundPush, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
 		if evidence != (rules.Evidence{}) && !slices.Contains(named, push.Branch) && r.belongsElsewhere(push) {
@@ -91,7 +92,7 @@ func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rule
 			continue
 		}
 
-		foundPush, err := r.locate(ctx, from, push, evidence)
+		foundPush, err := r.locate(ctx, lookup, from, push, evidence)
 		if err != nil {
 			return foundPushes, err
 		}
@@ -142,10 +143,10 @@ func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, fr
 
 // locate runs git to find the server of a push. The result has no Repo if the remote is not on a
 // server.
-func (r *repository) locate(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (foundPush rules.FoundPush, err error) {
+func (r *repository) locate(ctx context.Context, lookup searchpath.Lookup, worktree string, push git.Push, evidence rules.Evidence) (foundPush rules.FoundPush, err error) {
 	foundPush.Worktree = worktree
 	foundPush.Push = rules.Push{Commit: push.Commit, Evidence: evidence, LoggedAt: push.At.Latest}
-	foundPush.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
+	foundPush.Upstream, err = r.remotes.Upstream(ctx, lookup, worktree, push)
 	return foundPush, err
 }
 
@@ -155,7 +156,7 @@ const maxUnlogged = 4
 
 // findUnlogged returns the pushes of a call that git would not have logged. It assumes that the
 // call ran in the last worktree that it names, or else in the agent's current one.
-func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.Moment) (foundPushes []rules.FoundPush, err error) {
+func findUnlogged(ctx context.Context, lookup searchpath.Lookup, work rules.Work, call Call, during rules.Moment) (foundPushes []rules.FoundPush, err error) {
 	worktree := call.Spans[len(call.Spans)-1].Worktree
 	repositories := repositoriesOf(work)
 	i := slices.IndexFunc(repositories, func(r *repository) bool { return slices.Contains(r.worktrees, worktree) })
@@ -164,12 +165,12 @@ func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.
 	}
 
 	for _, operands := range call.Pushes[max(0, len(call.Pushes)-maxUnlogged):] {
-		pushes, failed := git.Unlogged(ctx, worktree, operands)
+		pushes, failed := git.Unlogged(ctx, lookup, worktree, operands)
 		err = errors.Join(err, failed)
 		for _, push := range pushes {
 			push.At = during
 			evidence, _ := repositories[i].weigh(work, push)
-			foundPush, failed := repositories[i].locate(ctx, worktree, push, evidence)
+			foundPush, failed := repositories[i].locate(ctx, lookup, worktree, push, evidence)
 			err = errors.Join(err, failed)
 			if foundPush.Repo != "" {
 				foundPushes = append(foundPushes, foundPush)

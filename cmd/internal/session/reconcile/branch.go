@@ -37,7 +37,7 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 	if _, isWorktree := git.RepositoryOf(folder); !isWorktree { // git before 2.38 cannot be told to ignore a bare repository
 		return c
 	}
-	upstream, err := git.UpstreamOf(ctx, folder)
+	upstream, err := git.UpstreamOf(ctx, r.Lookup, folder)
 	if err != nil {
 		isFailure := !errors.Is(err, git.ErrNoServer) && git.CheckedOut(folder) != "" // having no server or no branch is normal
 		if isFailure {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/lockfiles"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
@@ -20,9 +21,10 @@ type Reconciler struct {
 	lockfiles.LockFiles
 	Records  *records.Store
 	Home     string
-	Database string // the path of its file
-	Server   bool   // other machines use the database too
-	Release  string // the version of this program, such as 0.3.0
+	Database string            // the path of its file
+	Server   bool              // other machines use the database too
+	Release  string            // the version of this program, such as 0.3.0
+	Lookup   searchpath.Lookup // finds each program that is started for a session
 }
 
 // Observe returns the open records, with Ended and Moved set from the current state of their

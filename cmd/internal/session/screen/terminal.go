@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
@@ -110,7 +111,7 @@ func (t terminal) mayHaveOpened(at time.Time) bool {
 }
 
 // Showing returns the conversation that a session shows now, or "" if that is not known yet.
-func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *session.Session) string {
+func Showing(ctx context.Context, lookup searchpath.Lookup, store *records.Store, agentHost host.Host, s *session.Session) string {
 	if s.App {
 		return s.Conversation
 	}
@@ -131,7 +132,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	folders := map[string]string{}
 	folderOf := func(id string) string {
 		if _, asked := folders[id]; !asked {
-			folders[id] = agentHost.Sessions.FolderOf(ctx, id)
+			folders[id] = agentHost.Sessions.FolderOf(ctx, lookup, id)
 		}
 		return folders[id]
 	}

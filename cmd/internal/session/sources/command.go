@@ -26,7 +26,7 @@ const (
 // runCommand runs the source's command in the home folder, with empty input and without a shell. Its errors name
 // no argument, because those may be secret.
 func (r *Runner) runCommand(ctx context.Context) ([]byte, error) {
-	filter := r.tracker.sessions.PathFilter(r.file.Path, searchpath.StartFolders(ctx)...)
+	filter := r.tracker.sessions.PathFilter(r.file.Path, r.tracker.sessions.Lookup.StartFolders()...)
 	program, err := findProgram(filter, r.Source.Command[0])
 	if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"slices"
 
@@ -13,19 +12,19 @@ import (
 
 // checkPrograms names each program of which hooks would refuse the only copy (HOOK-9.4). It says nothing of one that
 // is not installed, because most users need only some of them.
-func (d *diagnosis) checkPrograms(ctx context.Context) {
+func (d *diagnosis) checkPrograms() {
 	if d.path == "" { // without a database, the sessions are unknown
 		return
 	}
 
 	for _, program := range []string{"git", "gh", "glab", "tea", "ssh", "codex"} {
-		_, err := searchpath.FindWithoutStartFolders(ctx, program)
+		_, err := d.deps.Lookup.FindWithoutStartFolders(program)
 		if refused, isRefused := errors.AsType[*searchpath.RefusedError](err); isRefused {
 			d.addRefusedProgram(program, refused)
 			continue
 		}
 
-		_, err = searchpath.Find(ctx, program)
+		_, err = d.deps.Lookup.Find(program)
 		if refused, isRefused := errors.AsType[*searchpath.RefusedError](err); isRefused {
 			d.add("programs", settings.Note, "if you start an agent here, hooks will not run "+program+", because "+refused.Error(),
 				"before that, "+installOutside(program))

@@ -96,7 +96,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 	case len(host.Enclosing(d.deps.Getenv)) > 0:
 		d.add(about, settings.Unknown, "the notification command is not tried in an agent's shell", "run tundish doctor in a terminal")
 	default:
-		if err := notifier.Run(ctx, wanted.Command, sessions.Home, "tundish: this is a test by tundish doctor", ""); err != nil {
+		if err := notifier.Run(ctx, sessions.Lookup, wanted.Command, sessions.Home, "tundish: this is a test by tundish doctor", ""); err != nil {
 			d.bad(about, err.Error(), guide)
 			return
 		}
