@@ -45,10 +45,10 @@ func consumeSome(t *testing.T, in *app.Inbox, c app.Consumer, n int, result erro
 	return got
 }
 
-// hiding wraps a store's snapshots as a user would, and so hides their optional ports.
-type hiding struct{ storage.Store }
+// wrappedReads wraps a store's snapshots as a user would.
+type wrappedReads struct{ storage.Store }
 
-func (s hiding) View(ctx context.Context, fn func(storage.Reader) error) error {
+func (s wrappedReads) View(ctx context.Context, fn func(storage.Reader) error) error {
 	return s.Store.View(ctx, func(r storage.Reader) error { return fn(struct{ storage.Reader }{r}) })
 }
 
@@ -64,7 +64,7 @@ func TestWorkerAlternatesBetweenTheLongestDueRetryAndANewItem(t *testing.T) {
 		withLeases(t, store, in, 105, 100, leases)
 		c := app.Consumer{Subscription: "s"}
 		equal(t, "the order", consumeSome(t, in, c, 6, nil), []int64{100, 101, 99, 102, 98, 103})
-		equal(t, "through a wrapper", consumeSome(t, inboxOn(hiding{store}, app.Options{}), c, 6, nil), []int64{97, 104, 96, 105, 95, 94})
+		equal(t, "through a wrapper", consumeSome(t, inboxOn(wrappedReads{store}, app.Options{}), c, 6, nil), []int64{97, 104, 96, 105, 95, 94})
 	})
 }
 
