@@ -35,7 +35,7 @@
 //  1. A feature is a required method of [Reader], [Writer] or [Outbox]. So the compiler tells you what your store
 //     lacks, and package porttest checks each method.
 //  2. What only some stores can do is a value that may be nil: a field of [Capabilities], or the result of
-//     [Reader.Lines] or [Reader.Remote]. The library never looks at the type of a store, so a wrapper loses nothing.
+//     [Reader.Lines] or [Reader.Remote]. Package app never looks at the type of a store, so a wrapper loses nothing.
 //  3. What a caller wants is an argument. A context carries only what belongs to the call itself: its deadline,
 //     [Urgency] and [IsDatabaseRequired]. A store may ignore the last two.
 //

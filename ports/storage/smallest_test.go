@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/porttest"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -104,6 +105,31 @@ func TestInboxWorksWithoutAnOutbox(t *testing.T) {
 	}
 	if findings, err := in.Check(t.Context()); err != nil || len(findings) != 0 {
 		t.Errorf("the check found %q: %v", findings, err)
+	}
+}
+
+// Rules: LIB-11.2
+func TestSmallestStoreFindsTheNewestJob(t *testing.T) {
+	in := smallestInbox(t)
+	for _, message := range []tundish.Message{
+		{Queue: "q", Key: new("k"), Payload: []byte(`"older"`), Release: tundish.After(time.Hour)},
+		{Queue: "q", Key: new("k"), Payload: []byte(`"newer"`)},
+	} {
+		if _, err := in.Publish(t.Context(), message); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if job, err := in.JobByKey(t.Context(), "q", "k"); err != nil || string(job.Payload) != `"newer"` {
+		t.Errorf("the job has the payload %s: %v", job.Payload, err)
+	}
+}
+
+// Rules: KEY-4.5
+func TestSmallestStoreRefusesOrderByKey(t *testing.T) {
+	ordered := inbox.Rules{Queue: "q", Share: inbox.One, Consume: inbox.OnAck, OrderByKey: true}
+	_, err := smallestInbox(t).Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: &ordered})
+	if domain.CodeOf(err) != domain.Unsupported {
+		t.Errorf("Subscribe returned %v, want the code Unsupported", err)
 	}
 }
 
