@@ -6,6 +6,9 @@ SHELL         := /bin/sh
 GO  ?= go
 BIN := bin
 
+# The pure rules that decide about one adapter's mechanism.
+ADAPTER_RULES := ./adapters/internal/sqlstore/restored ./adapters/postgres/internal/sharing ./adapters/relay/internal/adoption
+
 include mk/build.mk mk/test.mk mk/lint.mk mk/stress.mk mk/peers.mk mk/release.mk
 
 .PHONY: help build install demo quick test test-all lint fmt docs bench clean
@@ -38,7 +41,7 @@ demo: ## show how mail wakes an agent, a prompt of the outbox, and a checklist
 
 quick: export TMPDIR ?= $(MEMORY)
 quick: ## test only the pure packages, app, service and the plans of init, in under a minute
-	$(TEST) -short ./domain/... ./internal/domain/... ./cmd/internal/domain/... ./app/... ./cmd/internal/service/... ./cmd/internal/setup ./cmd/internal/test/quotetest
+	$(TEST) -short ./domain/... $(ADAPTER_RULES) ./cmd/internal/domain/... ./app/... ./cmd/internal/service/... ./cmd/internal/setup ./cmd/internal/test/quotetest
 
 # The Go tests take longest. The other parts run beside them, one after the other.
 test: check-format check-build skip-log ## check the format, and run the short tests of Go and Python on this machine's build

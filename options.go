@@ -7,11 +7,10 @@ import (
 	"math"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Options select the inbox to open. The zero value selects the one that the tundish command uses.
@@ -69,9 +68,9 @@ type RetentionLimits struct {
 func (o Options) check() error {
 	switch {
 	case o.NoConfig && o.Config != "":
-		return invalid.Errorf("set only one of them", "Options.NoConfig is set, but Config is %q", o.Config)
+		return domain.Invalidf("set only one of them", "Options.NoConfig is set, but Config is %q", o.Config)
 	case o.NoConfig && o.Database == "":
-		return invalid.Errorf("name the inbox's file or server", "Options.NoConfig is set, but Database is empty")
+		return domain.Invalidf("name the inbox's file or server", "Options.NoConfig is set, but Database is empty")
 	case o.Retention == nil:
 		return nil
 	}
@@ -81,10 +80,10 @@ func (o Options) check() error {
 			return &domain.Error{Code: domain.Invalid, Text: "Options.Retention cannot be used", Err: err}
 		}
 		if limits.MaxItems < 0 || limits.MaxAge < 0 {
-			return invalid.Errorf("use 0 for no limit", "the queue %q has a negative limit: %+v", queue, limits)
+			return domain.Invalidf("use 0 for no limit", "the queue %q has a negative limit: %+v", queue, limits)
 		}
 		if limits.MaxAge > 0 && limits.MaxAge < time.Second { // probably a number of seconds, which would empty the queue
-			return invalid.Errorf("use a second or more", "the queue %q has a MaxAge of %s", queue, limits.MaxAge)
+			return domain.Invalidf("use a second or more", "the queue %q has a MaxAge of %s", queue, limits.MaxAge)
 		}
 	}
 	return nil

@@ -6,8 +6,8 @@ import (
 	"context"
 	"database/sql"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

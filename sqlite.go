@@ -5,8 +5,8 @@ package tundish
 import (
 	"context"
 
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/adapters/config"
+	"github.com/tundish-go/tundish/adapters/sqlite"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -6,8 +6,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"

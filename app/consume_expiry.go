@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // expiry cancels a handler when its lease ends. It waits in two stages, and the second begins only when this
@@ -30,7 +30,7 @@ func (e *expiry) reset(left time.Duration) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	lastStage := worker.TimeToRenew(left)
+	lastStage := jobs.TimeToRenew(left)
 	var first *time.Timer
 	first = time.AfterFunc(left-lastStage, func() {
 		e.mu.Lock()
@@ -69,8 +69,8 @@ func (c *consumerRun) renewalDue(now int64) bool {
 func (c *consumerRun) noticeSleep() {
 	now := time.Now()
 	byWallClock := now.Round(0).Sub(c.awakeAt.Round(0))
-	if worker.HasSlept(byWallClock, now.Sub(c.awakeAt)) {
-		c.renewAt, c.takesItemsAt = now, now.Add(worker.PauseAfterSleep)
+	if jobs.HasSlept(byWallClock, now.Sub(c.awakeAt)) {
+		c.renewAt, c.takesItemsAt = now, now.Add(jobs.PauseAfterSleep)
 	}
 	c.awakeAt = now
 }

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // reservePlace reports whether the item of an ended lease may run now. A crash ends all handlers of the process, so
 // the consumers of an Inbox have one place for a suspect between them. Other items need none (LIB-17).
 func (c *consumerRun) reservePlace(ended inbox.Lease) bool {
-	if !worker.IsSuspect(ended) {
+	if !jobs.IsSuspect(ended) {
 		return true
 	}
 	isReserved := c.in.consumers.runsSuspect.CompareAndSwap(false, true)

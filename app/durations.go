@@ -3,8 +3,8 @@ package app
 import (
 	"context"
 
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
 )
 
 // checkDurations refuses a duration that looks like a Unix time (IN-3.2). It asks for the time only if one is long

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // The parser does not validate the names of queues and keys. An old database may have names that
@@ -56,7 +56,7 @@ func (p *exportParser) parseSubscription(text []byte) error {
 		return malformed("a position is ahead of the last item, %d", p.maxItemID)
 	case line.Paused && p.version <= limitsVersion:
 		return malformed("an export of version %d has no pauses", p.version)
-	case line.Paused && !worker.CanPause(rules):
+	case line.Paused && !jobs.CanPause(rules):
 		return malformed("the subscription %s is paused, although it has no jobs", line.Name)
 	}
 	return p.sink.subscription(sub, bindings, line.Paused)

@@ -10,7 +10,6 @@ import (
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/slowitem"
 )
 
 // slowItem is an item for whose expressions a pull had too little time.
@@ -42,8 +41,8 @@ func (p *pullRun) slowItems(ctx context.Context, r txn.Reader, b inbox.BoundSubs
 
 // itemToLeave returns the item that a hook does not try for a binding, or 0 (PULL-15.13).
 func (p *pullRun) itemToLeave(r txn.Reader, b inbox.BoundSubscription) (int64, error) {
-	state, err := txn.CurrentState(r, slowitem.StateName(b.Binding), p.now)
-	if record := slowitem.Parse(state.Data); err == nil && record.IsLeft(b.Subscription.Rules, p.now) {
+	state, err := txn.CurrentState(r, inbox.SlowItemState(b.Binding), p.now)
+	if record := inbox.ParseSlowItem(state.Data); err == nil && record.IsLeft(b.Subscription.Rules, p.now) {
 		return record.Item, nil
 	}
 	return 0, err
@@ -74,11 +73,11 @@ func (p *pullRun) recordTimeouts(ctx context.Context) {
 	_ = p.in.store.Update(ctx, func(tx txn.Writer) error {
 		now := p.in.now()
 		for _, slow := range p.timeouts {
-			old, err := txn.CurrentState(tx, slowitem.StateName(slow.bound.Binding), now)
+			old, err := txn.CurrentState(tx, inbox.SlowItemState(slow.bound.Binding), now)
 			if err != nil {
 				return err
 			}
-			record := slowitem.Parse(old.Data).AfterTimeout(slow.bound, slow.id, now)
+			record := inbox.ParseSlowItem(old.Data).AfterTimeout(slow.bound, slow.id, now)
 			change := StateChange{Name: old.Name, Keep: slowItemKeep, Data: func([]int64) ([]byte, error) { return []byte(domain.JSON(record)), nil }}
 			if _, err := change.replace(tx, old, nil, now); err != nil {
 				return err

@@ -9,11 +9,11 @@ import (
 	"github.com/tundish-go/tundish/app/internal/cputime"
 	"github.com/tundish-go/tundish/app/internal/selection"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// A lag begins as a total that the store counts without reading the items. What [tracking.Facts.IsUnread] does not
+// A lag begins as a total that the store counts without reading the items. What [jobs.Facts.IsUnread] does not
 // count is then subtracted: an index finds the expired items, and a walk those that the filter rejects.
 
 // All filters of one overview share these time limits (VIEW-9.6). No single reader gets more than
@@ -45,12 +45,12 @@ func (l lag) plus(more lag) lag {
 }
 
 // correctedFor subtracts an item that l has counted, unless it is unread.
-func (l lag) correctedFor(facts tracking.Facts) lag {
+func (l lag) correctedFor(facts jobs.Facts) lag {
 	switch state := facts.State(); {
 	case facts.IsUnread():
 		l.age = max(l.age, facts.Now-facts.Item.CreatedAt)
-		l.filterFails = l.filterFails || state == tracking.FilterError
-	case state == tracking.Rejected:
+		l.filterFails = l.filterFails || state == jobs.FilterError
+	case state == jobs.Rejected:
 		l.unread--
 		l.rejected++
 	default:
@@ -183,7 +183,7 @@ const recheckedItems = 1000
 func worksOnPassedItems(ctx context.Context, w walk, position int64) (works bool, err error) {
 	works = true
 	if position > 0 {
-		err = w.visitItems(ctx, storage.Scan{Through: position, Descending: true, Limit: recheckedItems}, nil, func(facts tracking.Facts) bool {
+		err = w.visitItems(ctx, storage.Scan{Through: position, Descending: true, Limit: recheckedItems}, nil, func(facts jobs.Facts) bool {
 			works = facts.Filter.Error == "" && !facts.Filter.IsUntried
 			return works
 		})
@@ -228,10 +228,10 @@ func (s *snapshotStats) countAfterPosition(ctx context.Context, w walk, reader i
 		return total, nil
 	}
 
-	err = w.visitItems(ctx, storage.Scan{After: reader.Position()}, skipped, func(facts tracking.Facts) bool {
+	err = w.visitItems(ctx, storage.Scan{After: reader.Position()}, skipped, func(facts jobs.Facts) bool {
 		total.isBound = w.hasFilter() && timedOut(ctx)
 		if total.isBound { // also if the result was cached, because the walk itself takes time
-			facts.Filter = tracking.FilterOutcome{IsUntried: true}
+			facts.Filter = jobs.FilterOutcome{IsUntried: true}
 		}
 		total = total.correctedFor(facts)
 		return w.hasFilter() && !total.isBound // without a filter, only the age was missing
@@ -298,7 +298,7 @@ func (s *snapshotStats) countDue(ctx context.Context, w walk) (lag, error) {
 
 	total := lag{unread: all}
 	var judged, lastAge int64
-	err := w.visitDue(ctx, inbox.MaxRelease, func(facts tracking.Facts) bool {
+	err := w.visitDue(ctx, inbox.MaxRelease, func(facts jobs.Facts) bool {
 		total = total.correctedFor(facts)
 		lastAge = s.now - facts.Item.CreatedAt
 		if facts.Filter.IsUntried {
@@ -326,7 +326,7 @@ func (s *snapshotStats) lagsOf(sub inbox.Subscription) (lags []lag, shared lag, 
 	}
 	lagOf := func(b inbox.Binding) lag {
 		total := s.lags[positionOf(inbox.BoundSubscription{Subscription: sub, Binding: b})].plus(leased)
-		total.isBound = total.isBound || tracking.MaySupersede(sub.Rules, total.unread)
+		total.isBound = total.isBound || jobs.MaySupersede(sub.Rules, total.unread)
 		return total
 	}
 

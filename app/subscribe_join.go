@@ -2,9 +2,9 @@ package app
 
 import (
 	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
 // checkJoin returns an [*advice.JoinError] if a subscribe would change a rule unasked (CMD-2.13). Rules that cannot

@@ -1,6 +1,3 @@
-// Package domain has the error type and codes that all layers use (error.go), and the text
-// functions that the inbox and the outbox share. The rules of the inbox are in domain/inbox, and
-// those of the outbox in domain/outbox.
 package domain
 
 import (

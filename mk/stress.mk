@@ -19,7 +19,7 @@ fuzz: ## run each fuzz target for FUZZTIME (30s)
 
 GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash --config mk/gremlins.yml
 
-MUTATE  ?= ./domain ./internal/domain ./cmd/internal/domain ./app
+MUTATE  ?= ./domain $(ADAPTER_RULES) ./cmd/internal/domain ./app
 
 # gremlins derives its time limit from a first run of the tests, which therefore must not come from the cache.
 mutate: GOFLAGS += -count=1 -vet=off -short=false

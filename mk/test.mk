@@ -24,7 +24,7 @@ skip-log:
 	@: >$(SKIPPED)
 
 # These tests can be compiled before SQLite is, and go test then finds them in the cache.
-COMPILED_EARLY := ./domain/... ./internal/domain/... ./cmd/internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
+COMPILED_EARLY := ./domain/... ./cmd/internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
 	./cmd/internal/lib/... ./internal/test/archtest ./internal/test/interop
 
 # The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
@@ -87,7 +87,7 @@ RACE := ./adapters/deliver_% ./adapters/internal/httpsend ./adapters/internal/sq
 	./cmd/internal/cli ./cmd/internal/cli/outboxcmd ./cmd/internal/mcpserver ./cmd/internal/service% \
 	./cmd/internal/lib/awake ./cmd/internal/lib/loopback ./cmd/internal/lib/monitor ./cmd/internal/web ./cmd/internal/webhooks \
 	./cmd/internal/session ./cmd/internal/session/notifier ./cmd/internal/session/process \
-	./internal/lib/activetime ./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./internal/relay \
+	./internal/lib/activetime ./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./adapters/relay \
 	./internal/test/ordertest ./internal/test/shoptest ./internal/test/skips
 RACED = $(if $(HAVE_CC),$(filter $(RACE),$(WITH_TESTS)))
 PLAIN = $(filter-out $(COMMAND) $(SCENARIOS) $(RACED),$(WITH_TESTS))
@@ -187,7 +187,7 @@ test-root: skip-log ## as root: run the tests that the last make test or test-al
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 
 # These packages have no tests that need the tools of Unix.
-PORTABLE := ./domain/... ./app/... ./internal/domain/... ./cmd/internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
+PORTABLE := ./domain/... $(ADAPTER_RULES) ./app/... ./cmd/internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
 	./cmd/internal/session/process ./cmd/internal/session/singleton ./cmd/internal/test/quotetest
 WINE ?= wine
 

@@ -1,6 +1,8 @@
 // Package deliverexec delivers each entry by running a program. It can also run programs
 // as verifiers and ledgers (OUT-15). Start reading at deliverer.go.
 //
+// No guide shows this package, so any release may change it.
+//
 // A deliverer's program gets the entry as one line of compact JSON on standard input,
 // which is then closed. It also gets the worker's environment and these variables:
 //

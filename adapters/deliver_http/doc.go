@@ -1,6 +1,8 @@
 // Package deliverhttp delivers entries by posting them to a web server (OUT-15). Start reading at
 // deliverer.go.
 //
+// No guide shows this package, so any release may change it.
+//
 // Each send is one POST of the entry as JSON, with the entry's id as its Idempotency-Key. It uses
 // HTTP/1.1 on a new connection, which is closed afterwards. On a reused connection that turns out
 // to be broken, Go's client would repeat a POST with that header, although the receiver may have

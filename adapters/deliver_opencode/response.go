@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/evidence"
 )
 
 // judge is a verifier whose clock the test moves.
@@ -83,7 +82,7 @@ func TestAFirstMissSaysWhenToCheckAgain(t *testing.T) {
 	j.peer.message = []page{missing()}
 
 	_, err := j.Verify(t.Context(), anEntry())
-	if miss, ok := errors.AsType[*evidence.FirstMissError](err); !ok || miss.Gap != outbox.AbsentGap {
+	if miss, ok := errors.AsType[*outbox.FirstMissError](err); !ok || miss.Gap != outbox.AbsentGap {
 		t.Errorf("the error is %#v", err)
 	}
 }

@@ -6,21 +6,20 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/failover"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// decideAfterFailover applies [failover.Decide] to the entries of a lane that the store has parked,
+// decideAfterFailover applies [outbox.DecideAfterFailover] to the entries of a lane that the store has parked,
 // and updates them in heads.
 func (s *Service) decideAfterFailover(w storage.LaneWriter, lane outbox.Lane, policy outbox.Policy, heads []Entry) error {
-	if !slices.ContainsFunc(heads, failover.AwaitsWorker) {
+	if !slices.ContainsFunc(heads, outbox.AwaitsFailoverDecision) {
 		return nil
 	}
 	for i, e := range heads {
-		if !failover.AwaitsWorker(e) {
+		if !outbox.AwaitsFailoverDecision(e) {
 			continue
 		}
-		heads[i] = failover.Decide(policy, e)
+		heads[i] = outbox.DecideAfterFailover(policy, e)
 		if err := w.Put(heads[i]); err != nil {
 			return err
 		}
@@ -30,10 +29,10 @@ func (s *Service) decideAfterFailover(w storage.LaneWriter, lane outbox.Lane, po
 }
 
 func failoverWarning(policy outbox.Policy) string {
-	if failover.CanCheck(policy) {
-		return failover.HoldReason + "; waiting prompts will be checked before they are sent"
+	if policy.CanPreventRepeats() {
+		return outbox.ReasonFailover + "; waiting prompts will be checked before they are sent"
 	}
-	return failover.HoldReason + "; dismiss the waiting prompts that have arrived, and then unpark the workspace"
+	return outbox.ReasonFailover + "; dismiss the waiting prompts that have arrived, and then unpark the workspace"
 }
 
 // resumableAfterFailover returns the workspaces that release 0.4.0 has parked after a failover, and that
@@ -42,11 +41,11 @@ func (w *worker) resumableAfterFailover(holds []storage.WorkspaceHold, now time.
 	logged := map[string]bool{}
 	for _, h := range holds {
 		route, _ := w.s.findRoute(w.routes, h.Workspace)
-		if h.Reason != failover.HoldReason || route.Deliverer == nil {
+		if h.Reason != outbox.ReasonFailover || route.Deliverer == nil {
 			continue
 		}
-		policy := w.s.policyFor(route).Policy
-		if failover.MayUnpark(policy, h.Hold, now) {
+		policy := w.s.policyFor(route)
+		if outbox.MayUnparkAfterFailover(policy, h.Hold, now) {
 			workspaces = append(workspaces, h.Workspace)
 		}
 		logged[h.Workspace] = true

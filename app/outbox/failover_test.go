@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/failover"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -16,7 +15,7 @@ import (
 func (r *rig) failOver(s *Service, e Entry) {
 	e.Unknown = true
 	r.must(r.store.UpdateLane(r.Context(), e.Lane(), func(w storage.LaneWriter) error { return w.Put(e) }))
-	r.must(r.store.Hold(r.Context(), "w", outbox.Hold{Reason: failover.HoldReason, Since: s.now()}))
+	r.must(r.store.Hold(r.Context(), "w", outbox.Hold{Reason: outbox.ReasonFailover, Since: s.now()}))
 }
 
 // Rules: OUT-19.3, OUT-19.8
@@ -46,7 +45,7 @@ func TestAfterAFailoverPromptsAreVerifiedOrStayParked(t *testing.T) {
 				if early != 3 || len(r.peer.all()) != c.sent || r.left(s) != c.left {
 					r.Errorf("%d entries have waited, %d are left, and the receiver got %q", early, r.left(s), r.peer.texts())
 				}
-				if strings.Count(log.String(), failover.HoldReason) != 1 {
+				if strings.Count(log.String(), outbox.ReasonFailover) != 1 {
 					r.Errorf("the log is:\n%s", &log)
 				}
 			})

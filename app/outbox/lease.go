@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -84,7 +83,7 @@ func (j *job) nextLeaseLength() time.Duration {
 	if j.slot != nil {
 		select {
 		case <-j.slot.w.draining:
-			return lanes.DrainingLease(j.s.config, j.s.drain-(j.s.clock.Elapsed()-j.slot.w.drainBegan))
+			return outbox.DrainingLease(j.s.config, j.s.drain-(j.s.clock.Elapsed()-j.slot.w.drainBegan))
 		default:
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/tundish-go/tundish/adapters/config/receivers"
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/cmd/internal/builds/gitea"
 	"github.com/tundish-go/tundish/cmd/internal/builds/github"
@@ -20,8 +21,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/web"
 	"github.com/tundish-go/tundish/cmd/internal/webhooks"
 	"github.com/tundish-go/tundish/cmd/internal/wiring"
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/receivers"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 func main() {

@@ -67,7 +67,7 @@ func isTested(topic string, block fence) bool {
 	case "sh", "console", "python":
 		return true // TestExamplesInTheGuidesWork
 	case "yaml":
-		return isConfiguration(block) || topic == "sources" // the latter in internal/config
+		return isConfiguration(block) || topic == "sources" // the latter in adapters/config
 	case "go":
 		return slices.Contains([]string{"go", "go-service", "transactions", "workers"}, topic) // internal/test/librarytest
 	case "sql":

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/adapters/sqlite"
 	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/adapters/sqlite"
 	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/domain/tasks"
 )
 
 // runTasks runs the file that testdata/released/record-tasks.sh has recorded, and fails unless the jobs with these

@@ -1,4 +1,6 @@
 // Package guides embeds the pages that tundish docs prints.
+//
+// No guide shows this package, so any release may change it.
 package guides
 
 import "embed"

@@ -5,7 +5,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // AckDecision is the result of an ack.
@@ -45,15 +44,15 @@ const MaxNoteBytes = 4096
 func CheckNote(note string) error {
 	switch {
 	case note == "":
-		return invalid.Errorf("leave it out", "the note is empty")
+		return domain.Invalidf("leave it out", "the note is empty")
 	case !utf8.ValidString(note):
-		return invalid.Errorf("encode it as UTF-8", "the note %q is not valid UTF-8", domain.Shorten(note))
+		return domain.Invalidf("encode it as UTF-8", "the note %q is not valid UTF-8", domain.Shorten(note))
 	case len(note) > MaxNoteBytes:
-		return invalid.Errorf(fmt.Sprintf("shorten it to %d bytes", MaxNoteBytes), "the note %q is %d bytes long", domain.Shorten(note), len(note))
+		return domain.Invalidf(fmt.Sprintf("shorten it to %d bytes", MaxNoteBytes), "the note %q is %d bytes long", domain.Shorten(note), len(note))
 	}
 	for _, r := range note {
 		if domain.Hidden(r) {
-			return invalid.Errorf("leave control, bidirectional and tag characters out", "the note %q contains %U", domain.Shorten(note), r)
+			return domain.Invalidf("leave control, bidirectional and tag characters out", "the note %q contains %U", domain.Shorten(note), r)
 		}
 	}
 	return nil

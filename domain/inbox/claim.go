@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // ClaimedError says that another subscriber has acked the item or holds a live lease on
@@ -109,7 +108,7 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease, error) {
 	switch {
 	case sub.Rules.Share != One:
-		return Lease{}, invalid.Errorf("tundish seek takes a subscriber back to an item",
+		return Lease{}, domain.Invalidf("tundish seek takes a subscriber back to an item",
 			"item %d cannot be unparked in %s, which gives every subscriber each item", item, sub.Name)
 	case lease == nil || !lease.IsParked(sub.Rules, now):
 		return Lease{}, &domain.Error{

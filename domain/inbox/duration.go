@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // MaxDuration is the longest duration in a rule or in the configuration, in seconds:
@@ -33,7 +32,7 @@ func ParseDuration(text string) (int64, error) {
 	}
 
 	if digits == "" || strings.Trim(digits, "0123456789") != "" {
-		return 0, invalid.Errorf(remedy+singleUnitAdvice(text), "%q is not a duration", domain.Shorten(text))
+		return 0, domain.Invalidf(remedy+singleUnitAdvice(text), "%q is not a duration", domain.Shorten(text))
 	}
 
 	n, err := strconv.ParseInt(digits, 10, 64)
@@ -42,9 +41,9 @@ func ParseDuration(text string) (int64, error) {
 	}
 	switch {
 	case n == 0:
-		return 0, invalid.Errorf(remedy, "the duration %q is zero", domain.Shorten(text))
+		return 0, domain.Invalidf(remedy, "the duration %q is zero", domain.Shorten(text))
 	case n > MaxDuration/factor:
-		return 0, invalid.Errorf(remedy, "the duration %q is longer than 36500 days", domain.Shorten(text))
+		return 0, domain.Invalidf(remedy, "the duration %q is longer than 36500 days", domain.Shorten(text))
 	}
 	return n * factor, nil
 }
@@ -74,7 +73,7 @@ func ParseTimeout(text string) (time.Duration, error) {
 		return time.Duration(seconds) * time.Second, nil
 	}
 	const remedy = "use a positive whole number with ms, s, m, h or d, such as 400ms or 2s; without a unit it is seconds"
-	return 0, invalid.Errorf(remedy+singleUnitAdvice(text), "%q is not a duration up to 36500d", domain.Shorten(text))
+	return 0, domain.Invalidf(remedy+singleUnitAdvice(text), "%q is not a duration up to 36500d", domain.Shorten(text))
 }
 
 // ParseMilliseconds parses a number of milliseconds that consists of digits only, and reports

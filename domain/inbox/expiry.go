@@ -1,6 +1,6 @@
 package inbox
 
-import "github.com/tundish-go/tundish/internal/domain/invalid"
+import "github.com/tundish-go/tundish/domain"
 
 // Expired reports whether the item has expired at now, so that nobody gets it any more
 // (TIME-6).
@@ -14,9 +14,9 @@ func expired(expiresAt, now int64) bool { return expiresAt != 0 && expiresAt <= 
 func CheckExpiry(expiresAt, release, now int64) error {
 	switch {
 	case expired(expiresAt, now):
-		return invalid.Errorf("name a later time, or a duration", "the item has already expired: it expires at @%d, and it is @%d now", expiresAt, now)
+		return domain.Invalidf("name a later time, or a duration", "the item has already expired: it expires at @%d, and it is @%d now", expiresAt, now)
 	case expired(expiresAt, release):
-		return invalid.Errorf("let it expire after its release; a duration counts from the publish",
+		return domain.Invalidf("let it expire after its release; a duration counts from the publish",
 			"the message is released at @%d and expires at @%d", release, expiresAt)
 	}
 	return nil

@@ -10,7 +10,6 @@ import (
 	"unicode"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // mailboxPrefix begins the name of each mailbox.
@@ -38,7 +37,7 @@ func Mailbox(name string) (string, error) {
 		return "", err
 	}
 	if len(name) > MaxMailboxOwnerBytes {
-		return "", invalid.Errorf(fmt.Sprintf("use a name of at most %d bytes, such as the agent's role", MaxMailboxOwnerBytes),
+		return "", domain.Invalidf(fmt.Sprintf("use a name of at most %d bytes, such as the agent's role", MaxMailboxOwnerBytes),
 			"the name %q is %d bytes long, which is too long for a mailbox", domain.Shorten(name), len(name))
 	}
 	return mailboxPrefix + name, nil
@@ -105,9 +104,9 @@ func (m Message) Check() error {
 	}
 	switch {
 	case m.Text == "":
-		return invalid.Errorf("write at least one character", "the message is empty")
+		return domain.Invalidf("write at least one character", "the message is empty")
 	case len(m.Text) > MaxMessageBytes:
-		return invalid.Errorf(fmt.Sprintf("write at most %d bytes, or store the text in a file and send its path", MaxMessageBytes),
+		return domain.Invalidf(fmt.Sprintf("write at most %d bytes, or store the text in a file and send its path", MaxMessageBytes),
 			"the message is longer than %d KiB", MaxMessageBytes>>10)
 	}
 	return domain.CheckUTF8("the message", []byte(m.Text))

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // MaxNameBytes is the longest name of a subscription or a subscriber (OBJ-5).
@@ -21,13 +20,13 @@ func checkName(what, name string) error {
 	const remedy = "use 1 to 64 of A-Z a-z 0-9 . _ : -"
 	switch {
 	case name == "":
-		return invalid.Errorf(remedy, "the %s name is empty", what)
+		return domain.Invalidf(remedy, "the %s name is empty", what)
 	case len(name) > MaxNameBytes:
-		return invalid.Errorf(remedy, "the %s name %q is %d bytes long", what, domain.Shorten(name), len(name))
+		return domain.Invalidf(remedy, "the %s name %q is %d bytes long", what, domain.Shorten(name), len(name))
 	}
 	for _, r := range name {
 		if !isNameRune(r) {
-			return invalid.Errorf(remedy, "the %s name %q contains %q", what, name, r)
+			return domain.Invalidf(remedy, "the %s name %q contains %q", what, name, r)
 		}
 	}
 	return nil
@@ -57,7 +56,7 @@ func isNameRune(r rune) bool {
 // CheckQueue returns an error if name is not a valid name of a queue (OBJ-5).
 func CheckQueue(name string) error {
 	if strings.Contains(name, "]") {
-		return invalid.Errorf("leave it out, since tags end with it", "the queue name %q contains ]", domain.Shorten(name))
+		return domain.Invalidf("leave it out, since tags end with it", "the queue name %q contains ]", domain.Shorten(name))
 	}
 	return domain.CheckLabel("queue name", name)
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // State is what a publisher remembers between its runs, such as the last thing it saw (PUB-5).
@@ -34,12 +33,12 @@ func (s State) NextVersion(now int64) int64 { return max(s.Version+1, now*1_000_
 func CheckState(name string) error {
 	switch {
 	case name == "" || len(name) > maxStateNameBytes || domain.Escape(name) != name:
-		return invalid.Errorf(fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", maxStateNameBytes),
+		return domain.Invalidf(fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", maxStateNameBytes),
 			"the state name %q is not valid", domain.Shorten(name))
 	case strings.HasPrefix(name, FailurePrefix):
-		return invalid.Errorf("choose another prefix", "the state name %q is reserved for the errors of items", domain.Shorten(name))
+		return domain.Invalidf("choose another prefix", "the state name %q is reserved for the errors of items", domain.Shorten(name))
 	case strings.HasPrefix(name, LimitsPrefix):
-		return invalid.Errorf("choose another prefix", "the state name %q is reserved for retention limits", domain.Shorten(name))
+		return domain.Invalidf("choose another prefix", "the state name %q is reserved for retention limits", domain.Shorten(name))
 	}
 	return nil
 }

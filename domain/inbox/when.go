@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // When is a time that a user has given: a number of seconds from now, or a fixed time. The zero
@@ -79,19 +78,19 @@ func parseTime(alsoValid, text string, zone *time.Location) (int64, error) {
 	if digits, unix := strings.CutPrefix(text, "@"); unix {
 		n, err := strconv.ParseInt(digits, 10, 64)
 		if err != nil || strings.Trim(digits, "0123456789") != "" {
-			return 0, invalid.Errorf(remedy, "%q is not a Unix time", domain.Shorten(text))
+			return 0, domain.Invalidf(remedy, "%q is not a Unix time", domain.Shorten(text))
 		}
 		seconds = n
 	} else {
 		at, ok := parseDate(text, zone)
 		if !ok {
-			return 0, invalid.Errorf(remedy, "%q is not a time", domain.Shorten(text))
+			return 0, domain.Invalidf(remedy, "%q is not a time", domain.Shorten(text))
 		}
 		seconds = at.Unix()
 	}
 
 	if seconds < 1 || seconds > latestTime {
-		return 0, invalid.Errorf(remedy, "the time %q is too far away", domain.Shorten(text))
+		return 0, domain.Invalidf(remedy, "the time %q is too far away", domain.Shorten(text))
 	}
 	return seconds, nil
 }

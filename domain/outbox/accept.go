@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // The size limits of a prompt's text and model (OUT-1).
@@ -49,15 +48,15 @@ func (a Acceptance) Check() error {
 
 	switch {
 	case a.Text == "":
-		return invalid.Errorf("write at least one character", "the text is empty")
+		return domain.Invalidf("write at least one character", "the text is empty")
 	case len(a.Text) > MaxTextBytes:
-		return invalid.Errorf(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
+		return domain.Invalidf(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
 	case !utf8.ValidString(a.Text):
 		return domain.CheckUTF8("the text", []byte(a.Text))
 	case len(a.Model) > MaxModelBytes:
-		return invalid.Errorf(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
+		return domain.Invalidf(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
 	case len(a.Model) > 0 && !(json.Valid(a.Model) && utf8.Valid(a.Model)):
-		return invalid.Errorf("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
+		return domain.Invalidf("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (p Policy) ChooseCheck(entries []Entry, order Order, now time.Time) (Entry,
 	switch {
 	case chosen < 0:
 		return Entry{}, Rest
-	case p.Idempotent && (chosen == 0 || !order.isStrict()):
+	case p.Idempotent && (chosen == 0 || !order.IsStrict()):
 		return entries[chosen], StartSend
 	}
 	return entries[chosen], Verify

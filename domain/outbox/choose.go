@@ -1,6 +1,9 @@
 package outbox
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Order says which entry of a lane is sent next.
 type Order string
@@ -16,7 +19,8 @@ const (
 	OrderTurns  Order = "turns"
 )
 
-func (o Order) isStrict() bool { return o == OrderStrict || o == OrderTurns }
+// IsStrict reports whether the order makes all entries of a lane wait for the first.
+func (o Order) IsStrict() bool { return o == OrderStrict || o == OrderTurns }
 
 // Action is what a worker does next in a lane.
 type Action uint8
@@ -31,7 +35,37 @@ const (
 // Choose returns the next action in a lane at now, and the entry that it applies to (OUT-2, OUT-3).
 // Entries must be the lane's, in the order of acceptance. Unreadable entries are never due. If the
 // action is Rest, the returned entry is empty.
+//
+// A send gives way to the verifications that its text could mislead, even in strict order. So if an entry of the lane
+// is unresolved, all must have their texts.
 func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Action) {
+	for candidates := entries; ; {
+		e, action := p.firstDue(candidates, order, now)
+		if action != StartSend {
+			return e, action
+		}
+
+		for _, other := range entries {
+			isRestored := other.Status == StatusPending
+			if p.awaitsVerifier(other) && p.Config.Due(other, now) && (isRestored || wouldPassFor(e, other)) {
+				return other, Verify
+			}
+		}
+
+		if p.BlockerOf(e, entries) == "" {
+			return e, action
+		}
+		if order.IsStrict() {
+			return Entry{}, Rest
+		}
+
+		chosen := slices.IndexFunc(candidates, func(other Entry) bool { return other.ID == e.ID })
+		candidates = candidates[chosen+1:]
+	}
+}
+
+// firstDue returns the first entry that is due and that the order lets pass, with its action.
+func (p Policy) firstDue(entries []Entry, order Order, now time.Time) (Entry, Action) {
 	for _, e := range entries {
 		if e.Sending() {
 			return Entry{}, Rest
@@ -44,7 +78,7 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 			}
 			return e, StartSend
 		}
-		if order.isStrict() {
+		if order.IsStrict() {
 			break
 		}
 	}

@@ -11,4 +11,8 @@
 // Two invariants always hold. No entry is lost: it is deleted only after it was delivered or
 // dismissed. And an entry with an unknown outcome is not sent again, unless a verifier or a person
 // says so, or the receiver ignores duplicates.
+//
+// The other files have the rules around that machine: choose.go picks a lane's next entry, check.go gives a prompt in
+// error its checks, same_text.go keeps equal prompts apart, turns.go waits for an agent's turn to end, failover.go
+// handles a database that has gone back in time, and load.go and lease.go share lanes among workers.
 package outbox

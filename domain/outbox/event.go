@@ -40,8 +40,7 @@ type (
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
 		// Moved says that the route's receiver has changed since the last send, so VerdictAbsent
-		// from the new receiver proves nothing. Only the worker of package app/outbox needs this
-		// field. It stays exported because it was released.
+		// from the new receiver proves nothing.
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}
@@ -118,4 +117,6 @@ type Policy struct {
 	Verifiable bool   // there is a verifier
 	Ledgered   bool   // there is a ledger
 	Idempotent bool   // the receiver ignores entries that it already has
+	// VerifiesByID says that the verifier looks for a prompt's id, so that no equal text can mislead it.
+	VerifiesByID bool
 }

@@ -9,7 +9,27 @@ import (
 // what the worker must do with it. An error is always a [Refusal], and means that nothing changes.
 // Every event is refused for an unreadable entry (OUT-12). Next leaves Version alone, because
 // stores increment it.
+//
+// An entry keeps its [SameTextNote] while it is unresolved. If a verifier that may compare texts finds such an entry,
+// only a ledger or a person can decide.
 func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error) {
+	if !hasNote(e) {
+		return p.apply(e, event, now)
+	}
+	if verified, ok := event.(Verified); ok && verified.Verdict == VerdictDelivered && p.mayCompareTexts() {
+		verified.Verdict = VerdictInconclusive
+		event = verified
+		e.VerifyAttempts = p.Config.MaxVerifyAttempts // asking again would not help
+	}
+	next, effect, err := p.apply(withoutNote(e), event, now)
+	if IsUnresolved(next) { // a refused event returns the entry too, which must get its note back
+		next = withNote(next)
+	}
+	return next, effect, err
+}
+
+// apply passes an event to its rule.
+func (p Policy) apply(e Entry, event Event, now time.Time) (Entry, Effect, error) {
 	if e.Status == StatusUnreadable {
 		return e, Store, WrongState
 	}

@@ -4,6 +4,8 @@
 // letters and waiting jobs that are over the count limit (RET-6). And it applies the default limit
 // in steps, instead of at every publish (RET-7).
 //
+// No guide shows this package, so any release may change it.
+//
 // All functions are pure, and times are Unix seconds. Start with [Trim] in trim.go. Package app
 // reads the facts for a Trim, calls its methods in order, and stores the result.
 package retention

@@ -27,7 +27,7 @@
 //		return ship(ctx, d.Payload)
 //	})
 //
-// Such an inbox reads no configuration. To get Cancel, PublishEvery and Outbox, write &tundish.Inbox{Inbox: chosen}.
+// Such an inbox reads no configuration. To get Cancel and Outbox, write &tundish.Inbox{Inbox: chosen}.
 // That can publish in your transaction only on an unwrapped PostgreSQL store.
 //
 // # Three rules

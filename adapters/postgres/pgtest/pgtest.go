@@ -1,6 +1,8 @@
 // Package pgtest starts a PostgreSQL server and a pgbouncer for tests. Each test binary has
 // its own server:
 //
+// No guide shows this package, so any release may change it.
+//
 //	func TestMain(m *testing.M) { os.Exit(pgtest.Main(m)) }
 //
 //	func TestStore(t *testing.T) {

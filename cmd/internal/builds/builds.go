@@ -13,7 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Builds gives access to the watched branches of one user's sessions. It is safe for concurrent use,

@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
 // BranchStatus is a watched branch with what it waits for.

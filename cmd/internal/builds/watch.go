@@ -5,7 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/builds/recording"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Watch describes one run of tundish watch. The package poller carries it out.

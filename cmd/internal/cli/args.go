@@ -11,9 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Operands returns a validator for a command's positional arguments. A name in brackets is
@@ -47,7 +46,7 @@ func OperandsAndText(names ...string) cobra.PositionalArgs {
 
 // Usage returns the error for an invalid command line, which exits with code 2 (CMD-4).
 func Usage(remedy, format string, args ...any) error {
-	return invalid.Errorf(remedy, format, args...)
+	return domain.Invalidf(remedy, format, args...)
 }
 
 // Missing returns the usage error for a command line that lacks something required.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
-	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )

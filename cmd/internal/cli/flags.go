@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/advice"
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 

@@ -6,11 +6,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/lib/filecache"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
 )
 
 // NotifySettings reads how the user wants to be notified. It ignores --config and reads only the

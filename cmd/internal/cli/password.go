@@ -3,7 +3,7 @@ package cli
 import (
 	"os"
 
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
-	"github.com/tundish-go/tundish/internal/config"
 )
 
 // FilterPath makes a command find no program where agents can write (HOOK-9). startFolder returns the folder of

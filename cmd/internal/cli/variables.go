@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/adapters/config"
 )
 
 // prepareVariableNote sets env.noteIgnoredVariable, unless the user has named the database or nobody reads the

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 

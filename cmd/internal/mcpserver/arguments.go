@@ -16,7 +16,6 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // These are the JSON Schema types that arguments can have.
@@ -59,7 +58,7 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 	}
 
 	if err := json.Unmarshal(given, input); err != nil {
-		return invalid.Errorf("check their types", "the arguments cannot be decoded: %v", err)
+		return domain.Invalidf("check their types", "the arguments cannot be decoded: %v", err)
 	}
 	return nil
 }
@@ -73,7 +72,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 		property := schema.Properties[name]
 		switch {
 		case property == nil:
-			return false, invalid.Errorf("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
+			return false, domain.Invalidf("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
 		case property.Type == "": // any value is allowed, even one that Go cannot represent
 			continue
 		case string(texts[name]) == "null":
@@ -83,7 +82,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 
 		normalized, problem := checkValue(property.Type, texts[name])
 		if problem != "" {
-			return false, invalid.Errorf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
+			return false, domain.Invalidf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
 		}
 		if normalized != "" {
 			texts[name], rewritten = json.RawMessage(normalized), true
@@ -92,7 +91,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 
 	for _, name := range schema.Required {
 		if texts[name] == nil {
-			return false, invalid.Errorf(remedyFor(schema.Properties[name]), "%s is missing", name)
+			return false, domain.Invalidf(remedyFor(schema.Properties[name]), "%s is missing", name)
 		}
 	}
 	return rewritten, nil

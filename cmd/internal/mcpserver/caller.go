@@ -8,7 +8,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // identifyCaller returns the subscriber on whose behalf a call runs. as is the value of the call's
@@ -23,11 +22,11 @@ func (s *server) identifyCaller(ctx context.Context, c *call, as string) (sessio
 	own := s.ownCaller(c.conversation)
 	switch {
 	case own.Sender == "":
-		return own, invalid.Errorf("give a string (the subscriber for whom the call is)", "as is missing")
+		return own, domain.Invalidf("give a string (the subscriber for whom the call is)", "as is missing")
 	case slices.Contains(own.Also, as):
 		return callerNamed(as), nil
 	case as != "" && as != own.Sender:
-		return own, invalid.Errorf("leave as out", "this server serves the subscriber %s only, and the call is for %q", own.Sender, domain.Shorten(as))
+		return own, domain.Invalidf("leave as out", "this server serves the subscriber %s only, and the call is for %q", own.Sender, domain.Shorten(as))
 	}
 	return own, nil
 }

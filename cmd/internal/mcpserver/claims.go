@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type ackInput struct {
@@ -127,11 +127,11 @@ func (s *server) nackAttempt(ctx context.Context, c *call, input nackInput, atte
 func (s *server) checkClaim(ctx context.Context, c *call, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
-		return session.Caller{}, invalid.Errorf(remedy, "ids [] is empty")
+		return session.Caller{}, domain.Invalidf(remedy, "ids [] is empty")
 	}
 	for _, id := range ids {
 		if id < 1 {
-			return session.Caller{}, invalid.Errorf(remedy, "%d is not an item's id", id)
+			return session.Caller{}, domain.Invalidf(remedy, "%d is not an item's id", id)
 		}
 	}
 	return s.identifyReader(ctx, c, as)

@@ -9,7 +9,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type publishInput struct {
@@ -131,7 +130,7 @@ func (s *server) addShow(to *sdk.Server) {
 		description: "Show one whole item with its acks, for example if a pull has cut it, or to see who has it. Nothing is marked as delivered.",
 	}, func(ctx context.Context, c *call, input showInput) (out showOutput, err error) {
 		if input.ID < 1 {
-			return out, invalid.Errorf("give the number after # in the item's tag", "%d is not an item's id", input.ID)
+			return out, domain.Invalidf("give the number after # in the item's tag", "%d is not an item's id", input.ID)
 		}
 		err = s.withService(ctx, c, func(svc *service.Service) error {
 			job, err := svc.Inbox.Job(ctx, input.ID)

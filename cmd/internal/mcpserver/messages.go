@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type sendInput struct {
@@ -59,7 +58,7 @@ func (s *server) send(ctx context.Context, c *call, input sendInput) (out sentOu
 		longest = inbox.MaxDuration // a program, unlike a host, does not time out a call
 	}
 	if input.Wait < 0 || input.Wait > longest {
-		return out, invalid.Errorf(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
+		return out, domain.Invalidf(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
 	}
 
 	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait, Dedupe: input.Dedupe}

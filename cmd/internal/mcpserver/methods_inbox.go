@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // methodTable returns the methods by name (RPC-1).
@@ -141,13 +140,13 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, c *call, input pullR
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
-		return request, invalid.Errorf("name one", "subscription is empty")
+		return request, domain.Invalidf("name one", "subscription is empty")
 	case input.Limit < 0 || input.Limit > maxRows:
-		return request, invalid.Errorf("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
+		return request, domain.Invalidf("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
 	case input.Wait < 0 || input.Wait > maxWaitSeconds:
-		return request, invalid.Errorf("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
+		return request, domain.Invalidf("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
 	case input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes:
-		return request, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+		return request, domain.Invalidf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	case input.MaxBytes != 0:
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
+	"github.com/tundish-go/tundish/domain"
 )
 
 type deadLettersInput struct {
@@ -59,7 +59,7 @@ type unparkRow struct {
 
 func (s *methodServer) unpark(ctx context.Context, c *call, input unparkInput) ([]unparkRow, error) {
 	if input.All && len(input.IDs) > 0 {
-		return nil, invalid.Errorf("give one of them", "ids and all exclude each other")
+		return nil, domain.Invalidf("give one of them", "ids and all exclude each other")
 	}
 	var done []service.Unparked
 	err := s.withService(ctx, c, func(svc *service.Service) (err error) {

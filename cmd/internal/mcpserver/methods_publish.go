@@ -10,7 +10,6 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // maxBatch is the most items in one call. It limits how long the call holds the write lock.
@@ -25,10 +24,10 @@ type publishManyInput struct {
 func (s *methodServer) publishMany(ctx context.Context, c *call, input publishManyInput) ([]publishOutput, error) {
 	var items []json.RawMessage
 	if json.Unmarshal(input.Items, &items) != nil {
-		return nil, invalid.Errorf(`give an array such as [{"payload":1}]`, "items %s is not an array", domain.Shorten(string(input.Items)))
+		return nil, domain.Invalidf(`give an array such as [{"payload":1}]`, "items %s is not an array", domain.Shorten(string(input.Items)))
 	}
 	if len(items) > maxBatch {
-		return nil, invalid.Errorf("publish them in several calls", "a call takes at most %d items", maxBatch)
+		return nil, domain.Invalidf("publish them in several calls", "a call takes at most %d items", maxBatch)
 	}
 
 	schema := schemaOf[publishInput]()
@@ -62,7 +61,7 @@ func (s *methodServer) publishMany(ctx context.Context, c *call, input publishMa
 
 func (s *methodServer) decodeMessage(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Message, error) {
 	if kindOf(item) != "object" {
-		return app.Message{}, invalid.Errorf(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
+		return app.Message{}, domain.Invalidf(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
 	}
 	input := publishInput{Queue: queue}
 	if err := decodeArguments(item, schema, &input); err != nil {

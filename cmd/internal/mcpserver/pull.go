@@ -10,7 +10,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type pullInput struct {
@@ -52,7 +51,7 @@ If you mean to act on an item that others may get too, call ack with its id firs
 // escaping.
 func (s *server) preparePull(ctx context.Context, c *call, input pullInput) (app.Pull, error) {
 	if input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes {
-		return app.Pull{}, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+		return app.Pull{}, domain.Invalidf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	}
 	who, err := s.identifyReader(ctx, c, input.As)
 	if err != nil {

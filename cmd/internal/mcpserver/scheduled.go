@@ -11,7 +11,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // parseTimes parses the arguments delay, at and expires as tundish publish does (TIME-1, TIME-6).
@@ -19,7 +18,7 @@ func (s *server) parseTimes(ctx context.Context, delay, at, expires string) (rel
 	times := localtime.Parser{Zone: time.Local, Now: func() (int64, error) { return s.deps.Service.Inbox.Now(ctx) }}
 	switch {
 	case delay != "" && at != "":
-		return release, expiry, invalid.Errorf("give one of them", "delay and at were both given")
+		return release, expiry, domain.Invalidf("give one of them", "delay and at were both given")
 	case delay != "":
 		release.In, err = inbox.ParseDuration(delay)
 		err = argumentError("delay", err)
@@ -135,7 +134,7 @@ func (s *server) addUnschedule(to *sdk.Server) {
 
 func (s *server) unschedule(ctx context.Context, c *call, input unscheduleInput) (unscheduleOutput, error) {
 	if input.Number < 1 {
-		return unscheduleOutput{}, invalid.Errorf("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
+		return unscheduleOutput{}, domain.Invalidf("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
 	}
 	err := s.withService(ctx, c, func(svc *service.Service) error { return svc.Unschedule(ctx, input.Number) })
 	return unscheduleOutput{Unscheduled: input.Number}, err

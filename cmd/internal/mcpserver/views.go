@@ -8,8 +8,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type listInput struct {
@@ -66,9 +66,9 @@ func (s *server) addList(to *sdk.Server) {
 func (l listInput) check() error {
 	switch {
 	case l.Queue == "" && l != (listInput{}):
-		return invalid.Errorf("name the queue, or leave all arguments out", "queue is missing")
+		return domain.Invalidf("name the queue, or leave all arguments out", "queue is missing")
 	case l.Subscription != "" && !l.Unacked:
-		return invalid.Errorf("add unacked", "subscription %s selects nothing by itself", l.Subscription)
+		return domain.Invalidf("add unacked", "subscription %s selects nothing by itself", l.Subscription)
 	case l.Subscription != "":
 		return cmp.Or(checkListLimit(l.Limit), inbox.CheckSubscription(l.Subscription))
 	}
@@ -77,7 +77,7 @@ func (l listInput) check() error {
 
 func checkListLimit(limit int64) error {
 	if limit < 0 || limit > maxListItems {
-		return invalid.Errorf("use 1 to 200, or leave it out", "limit %d is out of range", limit)
+		return domain.Invalidf("use 1 to 200, or leave it out", "limit %d is out of range", limit)
 	}
 	return nil
 }

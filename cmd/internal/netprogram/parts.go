@@ -10,11 +10,11 @@ import (
 	"os"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/config/routes"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // Parts holds the entry points that only tundish-net links.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/jobmail"
+	"github.com/tundish-go/tundish/domain/advice"
 )
 
 func TestAJobIsSummedUpByItsLastVisibleLine(t *testing.T) {
@@ -30,7 +30,7 @@ func TestJobsRecipeOfEachReleaseGetsTheProgram(t *testing.T) {
 		}
 		text := try(t, jq.New(), r, []byte(`{"job": "backup", "exit": 3, "log": "full"}`))
 		for _, onAck := range []bool{false, true} {
-			if got := jobmail.WithProgram(text, r.TemplateFor(onAck), 17, "/opt/tundish"); !strings.HasSuffix(got, "Log: /opt/tundish show 17 | full") {
+			if got := advice.WithProgram(text, r.TemplateFor(onAck), 17, "/opt/tundish"); !strings.HasSuffix(got, "Log: /opt/tundish show 17 | full") {
 				t.Errorf("%s gives %q", r.Template, got)
 			}
 		}

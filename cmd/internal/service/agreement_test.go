@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // After a random history, all reports are read. Real pulls then show which of them were right.
@@ -115,7 +115,7 @@ type reports struct {
 	bindings   []app.BindingStatus
 	findings   []Finding
 	jobs       []app.Job
-	deliveries map[int64]tracking.Delivery // in night
+	deliveries map[int64]jobs.Delivery // in night
 	running    int64
 	waiting    int64 // including those that are held up
 	dead       int64
@@ -144,7 +144,7 @@ func (h *randomHistory) readReports() (said reports) {
 	rows, err := JobRows(ctx, h.Inbox, views, "night")
 	h.must(nil, err)
 
-	said.deliveries = map[int64]tracking.Delivery{}
+	said.deliveries = map[int64]jobs.Delivery{}
 	for _, row := range rows {
 		job, err := h.Inbox.Job(ctx, row.ID)
 		h.must(nil, err)
@@ -264,11 +264,11 @@ func (h *randomHistory) compareBacklog(said reports, b backlog.Backlog, got drai
 func (h *randomHistory) compareWaitingJobs(said reports, got drained) {
 	waiting := int64(len(got.items))
 	for id, d := range said.deliveries {
-		isDelayed := d.State == tracking.Retrying && d.Until != 0
+		isDelayed := d.State == jobs.Retrying && d.Until != 0
 		if isDelayed {
 			waiting++
 		}
-		isPromised := d.State == tracking.Waiting || d.State == tracking.Retrying && !isDelayed
+		isPromised := d.State == jobs.Waiting || d.State == jobs.Retrying && !isDelayed
 		if isPromised != slices.Contains(got.items, id) {
 			h.t.Errorf("job %d is called %s, and pulls deliver %v", id, d.State, got.items)
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // DeadLetter is an item that is parked because all of its attempts have failed, with its last error
@@ -61,7 +61,7 @@ func subscriptionsFor(ctx context.Context, in *app.Internal, name string) ([]inb
 	if err != nil {
 		return nil, err
 	}
-	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub inbox.Subscription) bool { return !worker.MadeFor(name, sub.Name, sub.Rules.Queue) })
+	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub inbox.Subscription) bool { return !jobs.MadeFor(name, sub.Name, sub.Rules.Queue) })
 	if len(subs) > 0 {
 		return subs, nil
 	}

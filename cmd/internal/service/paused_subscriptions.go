@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // ResumeCommand returns the arguments of the command that ends the pause of a subscription.
@@ -22,4 +22,4 @@ func (status *Status) addPause(sub app.SubscriptionStatus) {
 }
 
 // CanPause reports whether the subscription is of a kind that can be paused.
-func (info SubscriptionInfo) CanPause() bool { return worker.CanPause(info.Rules) }
+func (info SubscriptionInfo) CanPause() bool { return jobs.CanPause(info.Rules) }

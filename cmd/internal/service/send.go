@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // Everybody is the recipient that stands for all open sessions except the sender's (SES-14).

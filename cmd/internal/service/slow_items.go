@@ -13,13 +13,12 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/slowitem"
 )
 
 // SlowItemFindings reports each unread item for whose filter or template pulls have repeatedly had too little
 // time (PULL-15.14). program is the command line that reaches this inbox.
 func SlowItemFindings(ctx context.Context, in *app.Internal, program string) (findings []Finding, _ error) {
-	states, err := in.States(ctx, slowitem.Prefix)
+	states, err := in.States(ctx, inbox.SlowItemPrefix)
 	if err != nil || len(states) == 0 {
 		return nil, err
 	}
@@ -30,7 +29,7 @@ func SlowItemFindings(ctx context.Context, in *app.Internal, program string) (fi
 	bindings, err := in.Status(ctx) // findings about those that could be read are shown along with the error
 
 	for _, state := range states {
-		r := slowitem.Parse(state.Data)
+		r := inbox.ParseSlowItem(state.Data)
 		sub := slices.IndexFunc(all.Subscriptions, func(s app.SubscriptionStatus) bool { return s.Subscription == r.Subscription })
 		binding := slices.IndexFunc(bindings, func(b app.BindingStatus) bool {
 			return b.Subscription == r.Subscription && b.Subscriber == r.Subscriber
@@ -52,7 +51,7 @@ func SlowItemFindings(ctx context.Context, in *app.Internal, program string) (fi
 // skipped is the result of a pull, and program the command line with which its reader reaches this inbox.
 func TellOfSlowItems(ctx context.Context, in *app.Internal, skipped []app.Skip, program string) error {
 	for _, skip := range skipped {
-		states, err := in.States(ctx, slowitem.Prefix+skip.Subscription+"/")
+		states, err := in.States(ctx, inbox.SlowItemPrefix+skip.Subscription+"/")
 		if err != nil {
 			return err
 		}
@@ -66,7 +65,7 @@ func TellOfSlowItems(ctx context.Context, in *app.Internal, skipped []app.Skip, 
 }
 
 func tellOfSlowItem(ctx context.Context, in *app.Internal, state inbox.State, program string) error {
-	r := slowitem.Parse(state.Data)
+	r := inbox.ParseSlowItem(state.Data)
 	if !r.IsLasting() || r.Told {
 		return nil
 	}
@@ -86,7 +85,7 @@ func tellOfSlowItem(ctx context.Context, in *app.Internal, state inbox.State, pr
 }
 
 // patientPull returns the command line that gives a slow item the time that it needs.
-func patientPull(program string, r slowitem.Record) string {
+func patientPull(program string, r inbox.SlowItem) string {
 	if strings.HasPrefix(r.Subscription, "-") { // IN-4
 		return program + " " + shell.Join("pull", "--as", r.Subscriber, "--", r.Subscription)
 	}

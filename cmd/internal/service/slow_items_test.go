@@ -11,7 +11,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/slowitem"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -32,9 +31,9 @@ func TestASlowItemIsNamedUntilItIsReadAndItsReaderIsToldOnce(t *testing.T) {
 	bound := inbox.BoundSubscription{Subscription: inbox.Subscription{Rules: rules}, Binding: inbox.Binding{Subscription: "s", Subscriber: "w"}}
 
 	timeOut := func() (mail string, findings []service.Finding) {
-		state, err := in.State(ctx, slowitem.StateName(bound.Binding))
+		state, err := in.State(ctx, inbox.SlowItemState(bound.Binding))
 		must(nil, err)
-		record := []byte(domain.JSON(slowitem.Parse(state.Data).AfterTimeout(bound, 1, 0)))
+		record := []byte(domain.JSON(inbox.ParseSlowItem(state.Data).AfterTimeout(bound, 1, 0)))
 		must(in.CommitState(ctx, app.StateChange{Name: state.Name, Version: state.Version, Data: func([]int64) ([]byte, error) { return record, nil }}))
 		must(nil, service.TellOfSlowItems(ctx, in, []app.Skip{{Subscription: "s"}}, "tundish"))
 

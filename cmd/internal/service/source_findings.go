@@ -5,7 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/sources"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // AllSourceFindings returns what status says about sources: their faults, and those that nothing starts.

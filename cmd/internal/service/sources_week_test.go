@@ -18,7 +18,7 @@ import (
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

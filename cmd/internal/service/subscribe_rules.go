@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
 // ruleNotes returns the notes about rules that do something else than their author probably meant

@@ -9,10 +9,10 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -135,7 +135,7 @@ func explainJobs(finding *Finding, s session.BlockedSession, prompt string) {
 		return
 	}
 	finding.About, finding.Command, finding.Key = AboutSession, []string{"log", s.Name}, "jobs "+s.Key
-	finding.Text = fmt.Sprintf("%s has nacked or lost %d jobs in a row, and gets no more", s.Name, jobs.MaxFailures)
+	finding.Text = fmt.Sprintf("%s has nacked or lost %d jobs in a row, and gets no more", s.Name, sessionjobs.MaxFailures)
 	finding.Remedy = "to let it go on, " + prompt + ", or write to it"
 }
 

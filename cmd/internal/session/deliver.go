@@ -10,13 +10,13 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/screen"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // Delivery is a call of a hook that pulls mail and prints it for the host.
@@ -68,7 +68,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Internal, d *Delivery) (
 	r.warn(d, s, turnErr)
 
 	var result rules.HookResult
-	d.jobNote = r.reviewJobs(ctx, in, d, s, jobs.AtWork)
+	d.jobNote = r.reviewJobs(ctx, in, d, s, sessionjobs.AtWork)
 	r.takeReceipts(ctx, in, d, s)
 	if showsMail {
 		pulled, result, err = r.tell(ctx, in, d, s)

@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // History returns the recorded events that match a query, the latest first.
@@ -144,9 +144,9 @@ func (w *Waiter) recordWakeUp(began time.Time, items []int64, repeated receipts.
 	case event.Detail == string(receipts.GoOn): // the notice brings no mail
 	case len(event.Items) > 0 && w.hook.Host.Sessions.Notify != nil:
 		event.Reason = history.WithNotice
-	case len(event.Items) == 0 && event.Cause == "" && w.worker.Holds(jobs.NeedsNudge):
+	case len(event.Items) == 0 && event.Cause == "" && w.worker.Holds(sessionjobs.NeedsNudge):
 		event.Reason = history.ForJob
-	case len(event.Items) == 0 && event.Cause == "" && w.worker.Has(jobs.NeedsNudge):
+	case len(event.Items) == 0 && event.Cause == "" && w.worker.Has(sessionjobs.NeedsNudge):
 		event.Reason = history.ForQuestion
 	}
 	w.registry.Records.RecordEvent(event)

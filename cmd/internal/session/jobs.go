@@ -8,13 +8,14 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/workers"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // This file tells package workers what a session is doing, in its hooks and in its waiter, and tells the agent
@@ -32,8 +33,8 @@ type WaitsFunc func(ctx context.Context, in *app.Internal, r *Registry, s *Recor
 
 // jobNote is what an agent must be told about its jobs and its questions. The zero value says nothing.
 type jobNote struct {
-	worker        jobs.Worker
-	occasion      jobs.Occasion
+	worker        sessionjobs.Worker
+	occasion      sessionjobs.Occasion
 	name, program string
 }
 
@@ -59,18 +60,18 @@ func (n jobNote) text() string { return n.before(inbox.Plan{}) }
 
 // editWorker changes what is known about a session's jobs. It takes no lock for a change without effect, and
 // ignores errors, because the agent has got its text by now.
-func (r *Registry) editWorker(ctx context.Context, s *Record, edit func(jobs.Worker) jobs.Worker) {
+func (r *Registry) editWorker(ctx context.Context, s *Record, edit func(sessionjobs.Worker) sessionjobs.Worker) {
 	if worker := r.Records.Worker(s); !reflect.DeepEqual(worker, edit(worker)) {
-		_ = r.Records.EditWorker(ctx, s, func(worker jobs.Worker) (jobs.Worker, error) { return edit(worker), nil })
+		_ = r.Records.EditWorker(ctx, s, func(worker sessionjobs.Worker) (sessionjobs.Worker, error) { return edit(worker), nil })
 	}
 }
 
 // afterTelling records that the agent has got the note of told, and a prompt or mail of some origin.
-func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker, origin stops.Origin) {
+func (r *Registry) afterTelling(ctx context.Context, s *Record, told sessionjobs.Worker, origin stops.Origin) {
 	if len(told.Gone)+len(told.Held)+len(told.Questions) == 0 && origin < stops.Sequel {
 		return
 	}
-	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+	r.editWorker(ctx, s, func(worker sessionjobs.Worker) sessionjobs.Worker {
 		switch worker = worker.AfterNote(told); {
 		case origin == stops.User:
 			return worker.AfterUser()
@@ -83,7 +84,7 @@ func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker
 }
 
 // isWaiting reports whether an idle session's work goes on, because it waits for something (JOB-2.1).
-func (r *Registry) isWaiting(ctx context.Context, in *app.Internal, h *Hook, s *Record, worker jobs.Worker) (isWaiting bool, _ error) {
+func (r *Registry) isWaiting(ctx context.Context, in *app.Internal, h *Hook, s *Record, worker sessionjobs.Worker) (isWaiting bool, _ error) {
 	if h.Waits == nil {
 		return false, nil
 	}
@@ -93,7 +94,7 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Internal, h *Hook, s *
 	}
 	now, err := in.Now(ctx)
 	if err == nil {
-		r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+		r.editWorker(ctx, s, func(worker sessionjobs.Worker) sessionjobs.Worker {
 			worker, isWaiting = worker.AwaitReminder(waits.ReminderAt, now)
 			return worker
 		})
@@ -102,9 +103,9 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Internal, h *Hook, s *
 }
 
 // reviewWorker is workers.Review, but also makes sure that the agent is nudged only for senders who still wait.
-func (r *Registry) reviewWorker(ctx context.Context, in *app.Internal, s *Record, state jobs.State) (jobs.Worker, error) {
+func (r *Registry) reviewWorker(ctx context.Context, in *app.Internal, s *Record, state sessionjobs.State) (sessionjobs.Worker, error) {
 	worker, err := workers.Review(ctx, in, r.Records, s, state)
-	if !worker.Has(jobs.NeedsNudge) {
+	if !worker.Has(sessionjobs.NeedsNudge) {
 		return worker, err
 	}
 	worker, questionsErr := r.dropSettledQuestions(ctx, in, s, worker)
@@ -113,9 +114,9 @@ func (r *Registry) reviewWorker(ctx context.Context, in *app.Internal, s *Record
 
 // reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
 // After an error, the hook still has half of its time to deliver mail.
-func (r *Registry) reviewJobs(ctx context.Context, in *app.Internal, d *Delivery, s *Record, state jobs.State) jobNote {
+func (r *Registry) reviewJobs(ctx context.Context, in *app.Internal, d *Delivery, s *Record, state sessionjobs.State) jobNote {
 	worker := r.Records.Worker(s)
-	if len(worker.Held) > 0 || worker.Has(jobs.NeedsNudge) || state == jobs.AtRest {
+	if len(worker.Held) > 0 || worker.Has(sessionjobs.NeedsNudge) || state == sessionjobs.AtRest {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
 		var err error
@@ -123,16 +124,16 @@ func (r *Registry) reviewJobs(ctx context.Context, in *app.Internal, d *Delivery
 		r.warn(d, s, err)
 	}
 
-	occasion := jobs.InTurn
+	occasion := sessionjobs.InTurn
 	switch {
 	case d.Input.Subagent, len(worker.Held)+len(worker.Gone)+len(worker.Questions) == 0:
 		return jobNote{}
 	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
 		return jobNote{}
 	case d.Event.Continues:
-		occasion = jobs.AtTurnEnd
+		occasion = sessionjobs.AtTurnEnd
 	case d.isSessionStart():
-		occasion = jobs.AfterBreak
+		occasion = sessionjobs.AfterBreak
 	}
 	return jobNote{worker: worker, occasion: occasion, name: s.Name, program: d.Pull.Program}
 }
@@ -152,7 +153,7 @@ func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Internal, d 
 			return jobNote{}
 		}
 	}
-	return r.reviewJobs(ctx, in, d, s, jobs.AtRest)
+	return r.reviewJobs(ctx, in, d, s, sessionjobs.AtRest)
 }
 
 // waitsInterval is the time between two looks of a waiter at what its idle session waits for.
@@ -183,11 +184,11 @@ func (w *Waiter) reviewJobs(ctx context.Context, in *app.Internal) {
 
 // observeState returns what the session is doing. It is at rest once it has neither worked nor waited for
 // anything for as long as SEE-4.16 demands, which also bridges the time between a wake-up and its turn.
-func (w *Waiter) observeState(ctx context.Context, in *app.Internal) (state jobs.State, err error) {
+func (w *Waiter) observeState(ctx context.Context, in *app.Internal) (state sessionjobs.State, err error) {
 	r, s, now, times := w.registry, w.session, w.hook.Now(), &w.workTimes
 	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true}, now)
 	if reason := rules.Stoppage(facts).Reason; reason != "" && reason != rules.Dialog {
-		return jobs.Unable, nil
+		return sessionjobs.Unable, nil
 	}
 
 	isAtWork := facts.Busy || r.traces.Activity(s).HasBusySubagent || times.atWork.IsZero() || s.WorkedAt != times.lastHook
@@ -201,13 +202,13 @@ func (w *Waiter) observeState(ctx context.Context, in *app.Internal) (state jobs
 	usesPlugin := w.hook.Host.Sessions.Activity == nil // no hook may run at the end of its turns
 	switch {
 	case !waiting.HasRested(now.Sub(times.atWork), false):
-		return jobs.AtWork, err
+		return sessionjobs.AtWork, err
 	case usesPlugin && len(w.worker.Held) == 0: // this may be a long tool call, or follow Esc; only a hook reminds it of a question
-		return jobs.Interrupted, err
+		return sessionjobs.Interrupted, err
 	case s.EndedByHook() || usesPlugin:
-		return jobs.AtRest, err
+		return sessionjobs.AtRest, err
 	}
-	return jobs.Interrupted, err
+	return sessionjobs.Interrupted, err
 }
 
 // allowanceFor returns which jobs of a subscription may wake the waiter's session.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/pushes"
 	"github.com/tundish-go/tundish/cmd/internal/session/workers"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // RecordSubagentWork records the work of a subagent as that of its parent's session. A subagent
@@ -21,9 +21,9 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	var trackErr error
 	if s != nil && r.ownsConversation(h, s) {
 		trackErr = r.Turns.TrackSubagents(ctx, h.ForTurns(), s)
-		if r.Records.Worker(s).Holds(jobs.InHand, jobs.NeedsNudge, jobs.WasNudged) {
+		if r.Records.Worker(s).Holds(sessionjobs.InHand, sessionjobs.NeedsNudge, sessionjobs.WasNudged) {
 			trackErr = errors.Join(trackErr, h.Inbox(ctx, func(in *app.Internal) error {
-				_, err := workers.Review(ctx, in, r.Records, s, jobs.AtWork)
+				_, err := workers.Review(ctx, in, r.Records, s, sessionjobs.AtWork)
 				return err
 			}))
 		}

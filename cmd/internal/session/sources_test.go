@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // define gives the desk a version of sources.yml, and returns how often that has been parsed.

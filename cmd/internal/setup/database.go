@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -77,7 +77,7 @@ func subscriptionNames(ctx context.Context, store storage.Store) (names, leasing
 	})
 	for _, sub := range all {
 		names = append(names, sub.Name)
-		if tracking.GrantsLeases(sub.Rules) {
+		if jobs.GrantsLeases(sub.Rules) {
 			leasing = append(leasing, sub.Name)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
+	"github.com/tundish-go/tundish/domain"
 )
 
 // Plan is what one call of init will change.
@@ -86,7 +86,7 @@ func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 		return nil, err
 	}
 	if request.ByBranch() && request.SubscriptionName != "" {
-		return nil, invalid.Errorf("leave it out, or add --as WHO", "--name has no meaning for %s, which gets a subscription for each branch", request.Recipe)
+		return nil, domain.Invalidf("leave it out, or add --as WHO", "--name has no meaning for %s, which gets a subscription for each branch", request.Recipe)
 	}
 
 	plan := &Plan{Request: request, deps: deps}
@@ -117,7 +117,7 @@ func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 	for _, change := range changes {
 		others := slices.DeleteFunc(slices.Clone(change.Subscribers), func(who string) bool { return who == r.Role })
 		if r.Role != "" && len(others) > 0 {
-			return nil, invalid.Errorf("run "+h.InitLine(r.Place, others[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
+			return nil, domain.Invalidf("run "+h.InitLine(r.Place, others[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
 				change.Path, strings.Join(others, " and "), r.Role)
 		}
 	}
@@ -134,10 +134,10 @@ func (plan *Plan) hookRole(before settings.Report) (string, error) {
 	case plan.Request.Replace, noOtherHook:
 		return wanted, nil
 	case wanted == "" && existing != "":
-		return "", invalid.Errorf("give --replace so that each session gets its own name, or --as "+existing+" to keep the role", "the hook in %s is for the role %s", before.File, existing)
+		return "", domain.Invalidf("give --replace so that each session gets its own name, or --as "+existing+" to keep the role", "the hook in %s is for the role %s", before.File, existing)
 	}
 	if mismatch := plan.deps.DatabaseMismatch(before); mismatch != "" {
-		return "", invalid.Errorf("use the same database, or give --replace", "the hook is for %s, but %s", cmp.Or(existing, "all sessions"), mismatch)
+		return "", domain.Invalidf("use the same database, or give --replace", "the hook is for %s, but %s", cmp.Or(existing, "all sessions"), mismatch)
 	}
 	return existing, nil
 }
@@ -230,7 +230,7 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 		p.Changes, err = h.PlanDisallow(place, p.Changes)
 		return err
 	case allow != settings.On && h.AllowedElsewhere(place, in):
-		return invalid.Errorf("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", h.Title)
+		return domain.Invalidf("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", h.Title)
 	case allow != settings.On:
 		if !h.Allowed(place) && len(h.Obstacles(place, in, p.Role)) > 0 {
 			p.note("to let agents answer unattended, add --allow, which sets " + h.DescribeAllow(place, in))

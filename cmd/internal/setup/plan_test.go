@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
 )
 
 const on, off = settings.On, settings.Off

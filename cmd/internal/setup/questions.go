@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // These texts tell the user what a feature costs, or what access it grants.

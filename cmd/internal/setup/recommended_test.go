@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/internal/config"
 )
 
 // Rules: SES-1.8

@@ -7,12 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/builds/login"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // AddServer makes the request watch a server of a forge. given is the server's name, which may have a scheme
@@ -23,10 +22,10 @@ func (r *Request) AddServer(ctx context.Context, deps Deps, forge forges.Forge, 
 	name, entry, ok := forge.ParseServer(given)
 	switch {
 	case !ok:
-		return invalid.Errorf("write HOST, HOST:PORT, or an address such as https://HOST/FOLDER"+forge.APIPath,
+		return domain.Invalidf("write HOST, HOST:PORT, or an address such as https://HOST/FOLDER"+forge.APIPath,
 			"%s %q is not a server", flag, domain.Shorten(given[strings.LastIndex(given, "@")+1:]))
 	case name == forges.PublicGitHub:
-		return invalid.Errorf("use --watch", "%s is not a %s server", name, forge.Title)
+		return domain.Invalidf("use --watch", "%s is not a %s server", name, forge.Title)
 	}
 	configuration, _, err := deps.Database.Configuration()
 	if err != nil {
@@ -38,17 +37,17 @@ func (r *Request) AddServer(ctx context.Context, deps Deps, forge forges.Forge, 
 	switch {
 	case isListed && (listed.Kind != entry.Kind || !isNameAlone && !sameAPI(name, listed, entry)):
 		file, _ := deps.Database.ConfigurationFile() // it has just been read
-		return invalid.Errorf("change or delete its entry in "+file, "watch.hosts has %s already, with another kind or API", name)
+		return domain.Invalidf("change or delete its entry in "+file, "watch.hosts has %s already, with another kind or API", name)
 	case isListed:
 		entry = listed
 	case isNameAlone:
 		entry.API = login.Servers(ctx, deps.Lookup, forge, deps.Getenv)[name].API
 	}
 	if reason := config.CheckAPIAddress(entry.API); entry.API != "" && reason != "" {
-		return invalid.Errorf("", "%s %s: %s", flag, name, reason)
+		return domain.Invalidf("", "%s %s: %s", flag, name, reason)
 	}
 	if earlier, isRepeated := r.Servers[name]; isRepeated && earlier != entry {
-		return invalid.Errorf("give it once", "%s was given twice, with another kind or API", name)
+		return domain.Invalidf("give it once", "%s was given twice, with another kind or API", name)
 	}
 	r.watchServers(forges.Servers{name: entry})
 	return nil

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 func TestAServerThatCannotBeAddedGetsALineToPaste(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
@@ -17,9 +18,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -124,7 +124,7 @@ func Hosts(r Request) ([]settings.Settings, error) {
 		return h.Path(r.Place) == "" || !h.Installed(r.Place)
 	})
 	if len(installed) == 0 {
-		return nil, invalid.Errorf("install one, or name one of "+strings.Join(settings.Names(), ", "), "no host is on the PATH, or has settings in %s", r.Place.Home)
+		return nil, domain.Invalidf("install one, or name one of "+strings.Join(settings.Names(), ", "), "no host is on the PATH, or has settings in %s", r.Place.Home)
 	}
 	return installed, nil
 }
@@ -149,9 +149,9 @@ func namedHost(r Request) (settings.Settings, error) {
 	case err != nil, r.Wake != settings.On:
 		return h, err
 	case !h.CanWake():
-		return h, invalid.Errorf("leave out --wake, or use "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake an idle session of %s", h.Title)
+		return h, domain.Invalidf("leave out --wake, or use "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake an idle session of %s", h.Title)
 	case !h.CanWakeAt(r.Place):
-		return h, invalid.Errorf("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
+		return h, domain.Invalidf("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
 	}
 	return h, nil
 }
@@ -164,7 +164,7 @@ func FindHost(name string) (settings.Settings, error) {
 		h, ok = settings.FindByCommand(name)
 	}
 	if !ok {
-		return h, invalid.Errorf("use one of "+strings.Join(settings.Names(), ", "), "there is no host %q", name)
+		return h, domain.Invalidf("use one of "+strings.Join(settings.Names(), ", "), "there is no host %q", name)
 	}
 	return h, nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Subscription is the subscription that init gives a role, or all sessions of a host. It is zero if there is
@@ -97,7 +96,7 @@ func chooseSubscription(r Request, subscriber string, bindings []app.BindingStat
 
 // nameTaken returns the error for an existing subscription of the same name that reads another queue.
 func nameTaken(wanted Subscription, queue string) error {
-	return invalid.Errorf("give another name with --name", "the subscription %s reads the queue %s, not %s", wanted.Name, queue, wanted.Queue)
+	return domain.Invalidf("give another name with --name", "the subscription %s reads the queue %s, not %s", wanted.Name, queue, wanted.Queue)
 }
 
 // subscribe creates or joins the subscription that the request asks for, either for the role or for

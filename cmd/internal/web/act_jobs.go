@@ -10,15 +10,14 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/progress"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // job is the item of a form, with what has become of it in the form's subscription.
 type job struct {
 	item inbox.Item
-	tracking.Delivery
+	jobs.Delivery
 }
 
 func (s *server) readJob(ctx context.Context, f form) (job, error) {
@@ -31,7 +30,7 @@ func (s *server) readJob(ctx context.Context, f form) (job, error) {
 		return job{}, err
 	}
 
-	i := slices.IndexFunc(deliveries, func(d tracking.Delivery) bool { return d.Subscription == f.Get("subscription") })
+	i := slices.IndexFunc(deliveries, func(d jobs.Delivery) bool { return d.Subscription == f.Get("subscription") })
 	if i < 0 {
 		return job{}, &domain.Error{
 			Code: domain.NotFound, Text: fmt.Sprintf("the queue of item %d has no subscription %q", f.item, domain.Shorten(f.Get("subscription"))),
@@ -46,7 +45,7 @@ func (s *server) readRunningJob(ctx context.Context, f form) (job, error) {
 	if err != nil {
 		return job{}, err
 	}
-	if j.State != tracking.Running || j.Owner != f.Get("as") {
+	if j.State != jobs.Running || j.Owner != f.Get("as") {
 		return job{}, &domain.Error{
 			Code: domain.Claimed, Text: fmt.Sprintf("nothing was changed, because %s no longer runs job %d", domain.Shorten(f.Get("as")), f.item),
 			Remedy: "look at the job again",
@@ -135,7 +134,7 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 	}
 
 	// The store calls this under its write lock too, so the job cannot start in between.
-	approve := func(jobs []progress.Target) error { return f.require(cancelQuestion(jobs[0])) }
+	approve := func(jobs []jobs.Target) error { return f.require(cancelQuestion(jobs[0])) }
 	jobs, err := s.Inbox.CancelJobs(ctx, []int64{f.item}, approve)
 	if err != nil {
 		return notice{}, err
@@ -143,7 +142,7 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 	return noticef("%s was cancelled.", nameJob(jobs[0].Item)).with(service.CancelNotes(jobs[0])...), nil
 }
 
-func cancelQuestion(target progress.Target) question {
+func cancelQuestion(target jobs.Target) question {
 	q := question{Text: nameJob(target.Item) + " will be deleted for good.", Yes: "Cancel the job"}
 	target.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
 	for _, note := range append(target.Doubts(), service.CancelNotes(target)...) {

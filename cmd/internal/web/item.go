@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/source"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -34,9 +34,9 @@ type itemData struct {
 	Text         string       // the payload
 	Size         int
 	Cut          bool
-	Happened     []event             // the oldest first
-	Deliveries   []tracking.Delivery // those that reject the item come last
-	More         int                 // the number of deliveries that are left out
+	Happened     []event         // the oldest first
+	Deliveries   []jobs.Delivery // those that reject the item come last
+	More         int             // the number of deliveries that are left out
 }
 
 // event is one line in the history of an item.
@@ -81,13 +81,13 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 		return err
 	}
 	_, isTask := service.TaskTitle(story.Item)
-	if isTask || data.Letter == nil && slices.ContainsFunc(deliveries, func(d tracking.Delivery) bool { return d.IsJob }) {
+	if isTask || data.Letter == nil && slices.ContainsFunc(deliveries, func(d jobs.Delivery) bool { return d.IsJob }) {
 		data.Title = service.ItemSummary(story.Item)
 		p.Title += " " + humanize.OneLine(data.Title, maxQuotedBytes)
 	}
 
-	isRejected := func(d tracking.Delivery) bool { return d.State == tracking.Rejected }
-	rejected := slices.DeleteFunc(slices.Clone(deliveries), func(d tracking.Delivery) bool { return !isRejected(d) })
+	isRejected := func(d jobs.Delivery) bool { return d.State == jobs.Rejected }
+	rejected := slices.DeleteFunc(slices.Clone(deliveries), func(d jobs.Delivery) bool { return !isRejected(d) })
 	deliveries = append(slices.DeleteFunc(deliveries, isRejected), rejected...)
 	data.Deliveries = deliveries[:min(len(deliveries), fewRows)]
 	data.More = len(deliveries) - len(data.Deliveries)

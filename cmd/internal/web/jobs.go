@@ -6,8 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
-	"github.com/tundish-go/tundish/internal/domain/progress"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // jobBar draws the counts of a subscription's jobs (JOB-5.4).
@@ -24,7 +23,7 @@ func (b jobBar) Segments() (segments []barSegment) {
 	const length, minWidth = 1000, 10
 	b.Waiting += b.HeldUp
 	all := b.Parts()
-	parts := slices.DeleteFunc(all[:], func(part progress.Part) bool { return part.Count == 0 })
+	parts := slices.DeleteFunc(all[:], func(part jobs.Part) bool { return part.Count == 0 })
 	var total, counted, from int64
 	for _, part := range parts {
 		total += part.Count
@@ -82,6 +81,6 @@ func (q queueRow) Workers(subscription string) (names []string) {
 }
 
 // canCancel reports whether an item with these deliveries is an unfinished job.
-func canCancel(deliveries []tracking.Delivery) bool {
-	return slices.ContainsFunc(deliveries, func(d tracking.Delivery) bool { return d.IsJob && progress.IsUnfinished(d.State) })
+func canCancel(deliveries []jobs.Delivery) bool {
+	return slices.ContainsFunc(deliveries, func(d jobs.Delivery) bool { return d.IsJob && jobs.IsUnfinished(d.State) })
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/progress"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/tasks"
 )
 
 // threeJobs returns a rig whose queue "todo" has a job that is done, one that is running and one that is waiting.
@@ -43,7 +43,7 @@ func TestPagesCountJobsAndShowTheirText(t *testing.T) {
 }
 
 func TestBarKeepsASingleJobVisible(t *testing.T) {
-	for counts, want := range map[progress.Counts]string{
+	for counts, want := range map[jobs.Counts]string{
 		{}: "[]", {Done: 10000, Dead: 1}: "[{done 0 989} {dead 989 1000}]", {Done: 1, HeldUp: 1}: "[{done 0 500} {waiting 500 1000}]",
 	} {
 		if got := fmt.Sprint(jobBar{service.Progress{Counts: counts}}.Segments()); got != want {

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // queueData is what the page of a queue shows, or the page of a search through all queues.
@@ -22,11 +22,11 @@ type queueData struct {
 	Dead          string // the subscription whose dead letters the page lists; empty for all items
 	Items         []app.ItemView
 	Subscriptions []service.SubscriptionInfo
-	Jobs          map[int64][]tracking.Delivery // by item
-	Older         int64                         // where the next page begins; 0 for none
-	OlderMail     int64                         // like Older, for the messages that a search has found
-	Seen          int                           // how many items the search has examined
-	SearchedAll   bool                          // the search has examined all items
+	Jobs          map[int64][]jobs.Delivery // by item
+	Older         int64                     // where the next page begins; 0 for none
+	OlderMail     int64                     // like Older, for the messages that a search has found
+	Seen          int                       // how many items the search has examined
+	SearchedAll   bool                      // the search has examined all items
 	Before        int64
 	Names         []string // agents whose names a search found
 	Queues        []string
@@ -77,7 +77,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	data.Items, data.Seen = found.Items, found.Seen
 	data.Older, data.SearchedAll = found.Older, found.Older == 0
 
-	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]tracking.Delivery{}
+	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]jobs.Delivery{}
 	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
 	if err != nil {
 		return err

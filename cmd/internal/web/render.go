@@ -19,8 +19,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/web/markdown"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/progress"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -251,7 +251,7 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
 		},
-		"canCancel": canCancel, "mayBecomeJobs": progress.MayBecomeJobs,
+		"canCancel": canCancel, "mayBecomeJobs": jobs.MayBecomeJobs,
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {

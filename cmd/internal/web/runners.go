@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -47,8 +47,8 @@ func (s *server) lastRun(kind history.Kind, queue string) time.Time {
 
 // runnerPause says why a job waits, if a runner on this machine has postponed it and is still pausing, as for a
 // usage limit. Otherwise it returns "".
-func (s *server) runnerPause(item int64, d tracking.Delivery) string {
-	if d.State != tracking.Retrying {
+func (s *server) runnerPause(item int64, d jobs.Delivery) string {
+	if d.State != jobs.Retrying {
 		return ""
 	}
 

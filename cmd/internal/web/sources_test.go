@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // Rules: SRC-2.3

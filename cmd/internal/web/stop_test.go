@@ -8,11 +8,12 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // Rules: SEE-8.1, SEE-8.7, SEE-8.12
@@ -53,9 +54,9 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 		}
 	}
 	wantSince(noon)
-	r.must(records.EditWorker(t.Context(), record, func(worker jobs.Worker) (jobs.Worker, error) {
+	r.must(records.EditWorker(t.Context(), record, func(worker sessionjobs.Worker) (sessionjobs.Worker, error) {
 		worker = worker.Take([]inbox.Lease{{Item: 1, Owner: record.Name}})
-		worker, _ = worker.Review([]jobs.Claim{{Ack: &inbox.Ack{Owner: record.Name}}}, jobs.AtWork, noon+3600)
+		worker, _ = worker.Review([]jobs.Claim{{Ack: &inbox.Ack{Owner: record.Name}}}, sessionjobs.AtWork, noon+3600)
 		return worker, nil
 	}))
 	wantSince(noon + 3600)

@@ -3,8 +3,8 @@ package wiring
 import (
 	"context"
 
+	"github.com/tundish-go/tundish/adapters/sqlite"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/internal/sqlite"
 )
 
 func driver() cli.Driver {

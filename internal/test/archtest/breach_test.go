@@ -32,7 +32,7 @@ func TestImportLawCatches(t *testing.T) {
 		"storage on inbox":         {pkg{path: "ports/storage", imports: []string{module + "/domain/inbox"}}, ""},
 		"suite in code":            {pkg{path: "adapters/memory", imports: []string{module + "/ports/porttest"}}, "porttest"},
 		"store's suite in code":    {pkg{path: "adapters/sqlite_cgo", imports: []string{module + "/adapters/internal/sqlstore/sqltest"}}, "sqltest"},
-		"faults in code":           {pkg{path: "adapters/internal/sqlstore", imports: []string{sqlx, module + "/adapters/internal/faultdrv"}}, "faultdrv"},
+		"faults in code":           {pkg{path: "adapters/internal/sqlstore", imports: []string{sqlx, module + "/adapters/internal/sqlstore/sqltest/faultdrv"}}, "faultdrv"},
 		"suite in a suite":         {pkg{path: "adapters/internal/sqlstore/sqltest", imports: []string{module + "/ports/porttest"}}, ""},
 		"store on a driver":        {pkg{path: "adapters/internal/sqlstore", imports: []string{sqlx, mattn}}, mattn},
 		"store on a driver's part": {pkg{path: "adapters/internal/sqlstore", imports: []string{sqlx, ncruces + "/driver"}}, ncruces},
@@ -59,7 +59,7 @@ func TestImportLawCatches(t *testing.T) {
 		"front end on another":     {pkg{path: "cmd/internal/web", imports: []string{module + "/cmd/internal/webhooks"}}, "barred"},
 		"lib on app":               {pkg{path: "internal/lib/home", imports: []string{module + "/app"}}, "barred"},
 		"main on test code":        {pkg{path: "cmd/tundish", imports: []string{module + "/internal/test/metamorphic"}}, "barred"},
-		"config on app":            {pkg{path: "internal/config", imports: []string{module + "/app"}}, "imports"},
+		"config on app":            {pkg{path: "adapters/config", imports: []string{module + "/app"}}, "imports"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 func contextKeys() map[string][]string {
 	return map[string][]string{
 		"ports/storage":  {"urgentKey{}", "requiredKey{}"}, // they pass through documented calls to the store
-		"internal/relay": {"cleanupKey{}"},                 // an option would serve no user
+		"adapters/relay": {"cleanupKey{}"},                 // an option would serve no user
 	}
 }
 

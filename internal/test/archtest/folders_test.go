@@ -7,7 +7,7 @@ import (
 
 // forbiddenInInternal returns the names that no folder in an "internal" of the library may have. What they would hold
 // belongs where a reader sees it: in domain, ports or app.
-func forbiddenInInternal() []string { return []string{"private"} }
+func forbiddenInInternal() []string { return []string{"private", "domain"} }
 
 // hiddenLayers lists the files outside cmd that are in such a folder.
 func hiddenLayers(files []source) (found []string) {

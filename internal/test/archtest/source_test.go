@@ -81,7 +81,7 @@ func clocks() map[string]bool {
 func clocked(files []source) []string {
 	var found []string
 	for _, s := range files {
-		if s.test() || !below(s.path, []string{"domain", "internal/domain", "cmd/internal/domain"}) {
+		if s.test() || !below(s.path, append(adaptersRules(), "domain", "cmd/internal/domain")) {
 			continue
 		}
 		file, fset, err := s.parse()

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/memory"
-	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/adapters/sqlite"
 	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )

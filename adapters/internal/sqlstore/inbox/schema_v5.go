@@ -1,16 +1,16 @@
 package inbox
 
-// noEnd is lines.NoEnd in milliseconds.
+// noEnd is inbox.NoEnd in milliseconds.
 const noEnd = "253402300799000"
 
-// firstOfRest selects what lines.First returns for the line of the deleted lease old, without that lease.
+// firstOfRest selects what inbox.FirstInLine returns for the line of the deleted lease old, without that lease.
 const firstOfRest = `(SELECT item_id FROM line WHERE subscription_id = old.subscription_id AND item_id <> old.item_id
     AND number = (SELECT number FROM line WHERE item_id = old.item_id AND subscription_id = old.subscription_id) ORDER BY waits, item_id LIMIT 1)`
 
 // SchemaV5 creates what order by key needs. Earlier releases refuse the database afterward, so only the rule's
 // first use runs it.
 //
-// The table line indexes the leases of ordered subscriptions by key. The trigger leave_line repeats lines.Next. With
+// The table line indexes the leases of ordered subscriptions by key. The trigger leave_line repeats inbox.NextInLine. With
 // the index lease_parked, a search for dead letters passes over the waiting jobs.
 //
 // The table line_key gives each line a number: the id of the job that began it. Lines take turns in about that

@@ -3,7 +3,6 @@ package outbox
 import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/evidence"
 )
 
 // These statements put the pending entries in doubt, so that no recorded send counts as evidence for
@@ -18,7 +17,7 @@ FROM (SELECT workspace, session, max(delivered_ms) AS delivered_ms FROM outbox_d
 WHERE e.workspace = lanes.workspace AND e.session = lanes.session AND ` + isPending + `
   AND NOT unknown AND delivered_ms > max(accepted_ms, attempt_start_ms)`
 	noteUnresolvedSends = `
-UPDATE outbox_entry AS e SET last_error = '` + evidence.Note + `' WHERE ` + isPending + ` AND EXISTS (
+UPDATE outbox_entry AS e SET last_error = '` + outbox.SameTextNote + `' WHERE ` + isPending + ` AND EXISTS (
   SELECT 1 FROM outbox_entry AS sent WHERE sent.workspace = e.workspace AND sent.session = e.session AND sent.id <> e.id
     AND (sent.send_token <> '' OR sent.unknown AND sent.attempt_no > sent.failed_no) AND sent.text = e.text)`
 	doubtPending = "UPDATE outbox_entry SET unknown = 1, verify_attempts = 0 WHERE " + isPending

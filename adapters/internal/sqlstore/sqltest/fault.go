@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/internal/faultdrv"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltest/faultdrv"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )

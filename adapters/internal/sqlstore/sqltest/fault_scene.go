@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/internal/faultdrv"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltest/faultdrv"
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"

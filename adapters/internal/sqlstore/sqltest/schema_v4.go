@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/adapters/internal/faultdrv"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltest/faultdrv"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"

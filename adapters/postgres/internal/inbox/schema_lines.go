@@ -1,10 +1,8 @@
 package inbox
 
-import (
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
-)
+import "github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 
-// noEnd is lines.NoEnd.
+// noEnd is inbox.NoEnd.
 const noEnd = "253402300799"
 
 const asTrigger = "() RETURNS trigger LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$"
@@ -17,7 +15,7 @@ const asTrigger = "() RETURNS trigger LANGUAGE plpgsql SET plan_cache_mode = for
 // lease. A restore of an earlier backup may have left it behind, and its functions too. The caller must have
 // made sure that no object of the application has one of these names.
 //
-// The trigger leave_line repeats lines.Next. Each ORDER BY and IS TRUE steers the planner to one index.
+// The trigger leave_line repeats inbox.NextInLine. Each ORDER BY and IS TRUE steers the planner to one index.
 const linesSchema = `
 DO $raise$ DECLARE _grant record; BEGIN
 DROP TABLE IF EXISTS line;

@@ -14,7 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/builds/rest"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/builds"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/test/gitlabtest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // OtherAccounts returns the names of the accounts at a server that the forge's tool has besides the active one. Only gh

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/builds/login"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Account is the [builds.AskAccount] for all forges.

@@ -17,7 +17,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/builds/recording"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/builds"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Rules: WATCH-5.9

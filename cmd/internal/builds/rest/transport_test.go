@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/builds"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // lossyNetwork joins a client and a server in memory. It can leave the open connections silent.

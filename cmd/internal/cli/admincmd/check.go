@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/adapters/config/routes"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
-	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // Check returns the command tundish check.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/setup"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
 // initCall holds the flags and the state of one run of tundish init. Its methods ask the user

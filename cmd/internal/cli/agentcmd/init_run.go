@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/doctor"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // run plans the changes for all hosts, and then confirms, applies and reports them.

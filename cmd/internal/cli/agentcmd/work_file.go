@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/domain/tasks"
 )
 
 // checkFileOperands checks the command line of work --file, where NAME is optional.

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -128,7 +128,7 @@ func (l *itemList) flush(ctx context.Context, subscription string) error {
 }
 
 // withDeliveries adds the field deliveries to the JSON object of an item, if there are any.
-func withDeliveries(object []byte, deliveries []tracking.Delivery) []byte {
+func withDeliveries(object []byte, deliveries []jobs.Delivery) []byte {
 	if len(deliveries) == 0 {
 		return object
 	}
@@ -153,7 +153,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 
 	deliveries := job.Deliveries
 	if len(deliveries) == 0 {
-		deliveries = []tracking.Delivery{{}}
+		deliveries = []jobs.Delivery{{}}
 	}
 	for _, d := range deliveries {
 		var notes []string

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/adapters/config"
 )
 
 // The server, and the command that it prints for the sender, read the same secret.

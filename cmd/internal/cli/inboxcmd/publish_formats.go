@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/plaintext"
 )
 
 // lineFormat turns the lines of publish --lines into payloads.
@@ -20,7 +19,7 @@ type lineFormat struct {
 // checkStart returns an error if a line at the start of the input shows that all of it has another format.
 func (f *lineFormat) checkStart(line []byte) error {
 	if f.isRaw {
-		return plaintext.CheckNotBinary("standard input", line)
+		return domain.CheckNotBinary("standard input", line)
 	}
 	if hasOnlyBrackets := len(bytes.Trim(line, "{[ \t\r")) == 0; hasOnlyBrackets && opensDocument(line) {
 		return newIndentedError()
@@ -32,7 +31,7 @@ func (f *lineFormat) checkStart(line []byte) error {
 // document, some of which are valid JSON by themselves (PUB-3.15).
 func (f *lineFormat) payloadOf(line []byte) ([]byte, error) {
 	switch {
-	case len(bytes.TrimSpace(line)) == 0, f.isRaw && plaintext.IsBlank(line):
+	case len(bytes.TrimSpace(line)) == 0, f.isRaw && domain.IsBlank(line):
 		return nil, nil
 	case f.isRaw:
 		return textPayload(line)

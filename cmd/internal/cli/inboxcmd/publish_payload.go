@@ -13,7 +13,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/plaintext"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
@@ -106,7 +105,7 @@ func looksLikeJSON(payload string) bool {
 
 // hintIfText returns rawHint if a payload is plain text, and otherwise "".
 func hintIfText(payload string) string {
-	if looksLikeJSON(payload) || plaintext.Check("it", []byte(payload)) != nil {
+	if looksLikeJSON(payload) || domain.CheckPlainText("it", []byte(payload)) != nil {
 		return ""
 	}
 	return rawHint

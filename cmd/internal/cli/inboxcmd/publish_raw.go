@@ -5,7 +5,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/plaintext"
 )
 
 // readTextPayload returns all of standard input as a JSON string, without its final line break.
@@ -32,10 +31,10 @@ func noteIfFileName(env *cli.Env, text string) {
 
 // textPayload returns a text as a JSON string. Its errors have the code Payload (PUB-6).
 func textPayload(text []byte) ([]byte, error) {
-	if err := plaintext.Check("it", text); err != nil {
+	if err := domain.CheckPlainText("it", text); err != nil {
 		return nil, &domain.Error{Code: domain.Payload, Text: "the text cannot be stored", Err: err}
 	}
-	if plaintext.IsBlank(text) {
+	if domain.IsBlank(text) {
 		return nil, &domain.Error{Code: domain.Payload, Text: "the text is empty", Remedy: "give it as an argument, or on standard input"}
 	}
 	return []byte(domain.JSON(string(text))), nil

@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 

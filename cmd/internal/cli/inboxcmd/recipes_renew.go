@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
 // checkRenew refuses the flags that --renew would ignore.

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -76,7 +76,7 @@ func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID er
 }
 
 func showItem(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job) (err error) {
-	var deliveries []tracking.Delivery
+	var deliveries []jobs.Delivery
 	if env.JSON || env.Tabular() { // scripts compare the output of a pipe (LIB-11.3)
 		if deliveries, err = service.Deliveries(ctx, in, item.Item); err != nil {
 			return err

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -41,7 +41,7 @@ func printItem(env *cli.Env, item inbox.Item) {
 const maxRejections = 5
 
 // printDeliveries says what has become of an item in each subscription (ASK-2).
-func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item inbox.Item, deliveries []tracking.Delivery) error {
+func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item inbox.Item, deliveries []jobs.Delivery) error {
 	if len(deliveries) == 0 {
 		all, err := service.ReadDirectory(ctx, in)
 		env.Print("\n")
@@ -51,7 +51,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item i
 
 	var rejecting []string
 	for _, d := range deliveries {
-		if d.State == tracking.Rejected {
+		if d.State == jobs.Rejected {
 			if rejecting = append(rejecting, d.Subscription); len(rejecting) > maxRejections {
 				continue
 			}
@@ -78,7 +78,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item i
 // maxShownFilterBytes keeps the long filters of recipes from filling the screen.
 const maxShownFilterBytes = 200
 
-func deliveryFields(env *cli.Env, d tracking.Delivery) (fields cli.Fields) {
+func deliveryFields(env *cli.Env, d jobs.Delivery) (fields cli.Fields) {
 	if d.At != 0 {
 		fields.Add("Since", env.LocalTime(d.At))
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/test/rulestest"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
-	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -122,7 +122,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 	fields.AddVerbatim("Subscription", info.Subscription)
 	addRules(&fields, info)
 	fields.Add("Subscribers", subscriberLines(env, info, bounds))
-	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
+	if jobs.GrantsLeases(info.Rules) || info.Parked > 0 {
 		word := "parked" // scripts may look for it
 		if env.Tabular() {
 			word = "dead"
@@ -165,7 +165,7 @@ func ruleLabel(flag ruleflags.Flag) string {
 
 func deliveryMode(rules inbox.Rules) string {
 	switch {
-	case tracking.GrantsLeases(rules):
+	case jobs.GrantsLeases(rules):
 		return fmt.Sprintf("each item is leased to one subscriber for %s, until it is acked or has had %s",
 			humanize.Span(rules.Lease), humanize.Count(rules.MaxAttempts, "attempt"))
 	case rules.Share == inbox.One:

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 

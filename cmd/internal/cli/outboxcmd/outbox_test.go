@@ -10,12 +10,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tundish-go/tundish/adapters/config"
+	"github.com/tundish-go/tundish/adapters/config/routes"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
-	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // guide returns the page on a topic, which tundish docs prints too.

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/failover"
+	rules "github.com/tundish-go/tundish/domain/outbox"
 )
 
 func park(env *cli.Env) *cobra.Command {
@@ -90,7 +90,7 @@ func unparkInDoubt(ctx context.Context, env *cli.Env, box openedOutbox) error {
 	}
 
 	total := 0
-	for _, workspace := range failover.Workspaces(parked, holdReasons) {
+	for _, workspace := range rules.FailedOverWorkspaces(parked, holdReasons) {
 		n, err := box.UnparkWorkspace(ctx, workspace)
 		if err != nil {
 			return err

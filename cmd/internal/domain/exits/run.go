@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 )
 
 const (
@@ -115,4 +115,4 @@ func (r *Run) Yield(job int64) time.Duration {
 }
 
 // GivesUp reports whether the program seems broken, so that the runner must stop before it parks the queue.
-func (r *Run) GivesUp() bool { return r.Failures >= jobs.MaxFailures }
+func (r *Run) GivesUp() bool { return r.Failures >= sessionjobs.MaxFailures }

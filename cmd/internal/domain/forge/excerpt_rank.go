@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 // Lines near an error line, or near the end of the step, get a higher score. That bonus is

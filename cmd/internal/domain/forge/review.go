@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 // minLineComment is the size in bytes below which a shortened line comment is of no use.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 const (

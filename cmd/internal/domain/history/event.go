@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Kind says what an event is about. The values are stored, and tundish log --json prints them.

@@ -1,7 +1,7 @@
 package history
 
 import (
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Mail is what is known about an item that an event refers to.

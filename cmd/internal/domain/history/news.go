@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/forges"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 const maxNewsBytes = 400

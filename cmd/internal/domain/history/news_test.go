@@ -3,7 +3,7 @@ package history
 import (
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Rules: WATCH-18.1

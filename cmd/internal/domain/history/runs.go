@@ -3,7 +3,7 @@ package history
 import (
 	"fmt"
 
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 // These kinds of events are about a runner of Queue.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
 func (s *Survey) causeOf(e outbox.Entry, state State) string {
@@ -28,7 +27,7 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 	case Delivered, Sending:
 		return ""
 	}
-	return cmp.Or(plainError(e.LastError), lanes.Unmarked(e).Reason)
+	return cmp.Or(plainError(e.LastError), outbox.WithoutTurnMark(e).Reason)
 }
 
 // plainError removes the line breaks and colors of a program's output, which LastError holds as escapes.

@@ -7,10 +7,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/evidence"
-	"github.com/tundish-go/tundish/internal/domain/failover"
-	"github.com/tundish-go/tundish/internal/domain/lanes"
-	"github.com/tundish-go/tundish/internal/domain/overdue"
 )
 
 // State says in a few words what a prompt is doing. The words of troubles are released, as values in JSON.
@@ -106,7 +102,7 @@ func (s *Survey) judge(e outbox.Entry) (State, Urgency) {
 		return Unreadable, Stuck
 	case isTaken && lease.Expired(s.Now):
 		return WorkerLost, stuckIf(s.isAbandoned(lease))
-	case e.Status == outbox.StatusError && evidence.IsUnresolved(e):
+	case e.Status == outbox.StatusError && outbox.IsUnresolved(e):
 		return MayHaveArrived, Stuck
 	case e.Status == outbox.StatusError:
 		return Failed, Stuck
@@ -119,7 +115,7 @@ func (s *Survey) judge(e outbox.Entry) (State, Urgency) {
 	case s.isParked(e):
 		return Parked, Notable
 	case e.Sending():
-		return WorkerLost, stuckIf(!s.WorkerRuns() || overdue.IsLongAgo(e.LastAttemptAt, s.Now))
+		return WorkerLost, stuckIf(!s.WorkerRuns() || outbox.IsOverdue(e.LastAttemptAt, s.Now))
 	case isLeased && !lease.Expired(s.Now):
 		return judgeByAttempts(e)
 	}
@@ -132,7 +128,7 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 		return Queued, Fine
 	}
 	if s.awaitsTurn(e) {
-		if lanes.IsLongTurn(e) {
+		if outbox.IsLongTurn(e) {
 			return LongTurn, Stuck
 		}
 		return AwaitsTurn, Fine
@@ -182,7 +178,7 @@ func stuckIf(isStuck bool) Urgency {
 // isAbandoned reports whether a restarted worker would have taken over an expired lease by now.
 func (s *Survey) isAbandoned(lease outbox.Lease) bool {
 	if s.hasSuccessor(lease) {
-		return overdue.IsLongAgo(lease.Until, s.Now)
+		return outbox.IsOverdue(lease.Until, s.Now)
 	}
 	return s.Now.Sub(lease.Until) >= s.Config.TakeoverDelay(lease)
 }
@@ -201,14 +197,14 @@ func dueSince(e outbox.Entry) time.Time {
 }
 
 func (s *Survey) isOverdue(e outbox.Entry) bool {
-	return e.Waits() && overdue.IsLongAgo(dueSince(e), s.Now) && !s.hasRecentDelivery(e.WorkspaceID)
+	return e.Waits() && outbox.IsOverdue(dueSince(e), s.Now) && !s.hasRecentDelivery(e.WorkspaceID)
 }
 
 // hasRecentDelivery reports whether a workspace's prompts are moving, even if no worker is busy right now, as
 // between two turns or during a restart. The worker's clock may be ahead of ours.
 func (s *Survey) hasRecentDelivery(workspace string) bool {
 	at, isKnown := s.DeliveredAt[workspace]
-	return isKnown && s.Now.Sub(at).Abs() < overdue.Limit
+	return isKnown && s.Now.Sub(at).Abs() < outbox.OverdueLimit
 }
 
 // blockerOf returns the id of the prompt for which e waits, or "".
@@ -223,7 +219,7 @@ func (s *Survey) blockerOf(e outbox.Entry) string {
 
 // awaitsTurn reports whether a running worker holds a prompt back until its agent has finished a turn (OUT-23.3).
 func (s *Survey) awaitsTurn(e outbox.Entry) bool {
-	return lanes.AwaitsTurn(e, s.Config.Tick, s.Now) && s.WorkerRuns() && !s.isParked(e)
+	return outbox.AwaitsTurn(e, s.Config.Tick, s.Now) && s.WorkerRuns() && !s.isParked(e)
 }
 
 func (s *Survey) isParked(e outbox.Entry) bool {
@@ -246,7 +242,7 @@ func (s *Survey) parkReason(e outbox.Entry) string {
 }
 
 func (s *Survey) isParkedByFailover(e outbox.Entry) bool {
-	return s.isParked(e) && s.parkReason(e) == failover.HoldReason
+	return s.isParked(e) && s.parkReason(e) == outbox.ReasonFailover
 }
 
 // isParkedInDoubt reports whether unparking may send a prompt that has already arrived. Other unknown

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/failover"
 )
 
 const testID = "ob_01a2d1a0-f067-7481-b62d-7eba71224be8"
@@ -153,7 +152,7 @@ func TestEachSituationHasItsTroubleAndCommand(t *testing.T) {
 		"parked while verifying":   {with{held(""), verifying, unknown}, Parked, Notable, "unpark w"},
 		"restored":                 {with{held(""), unknown}, ParkedInDoubt, Notable, "list w; unpark w"},
 		"beside a restored one":    {with{held(""), behind(restored)}, Parked, Notable, "list w; unpark w"},
-		"failover":                 {with{held(failover.HoldReason)}, ParkedInDoubt, Stuck, "list w; unpark w"},
+		"failover":                 {with{held(outbox.ReasonFailover)}, ParkedInDoubt, Stuck, "list w; unpark w"},
 		"damaged":                  {with{status(outbox.StatusUnreadable)}, Unreadable, Stuck, "dismiss " + testID},
 	} {
 		s, e := stage(want.changes...)

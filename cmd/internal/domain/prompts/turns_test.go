@@ -4,24 +4,23 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
 // Rules: OUT-23.3, OUT-23.7
 func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
-	marked := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusy(c.e, ago(seconds)) } }
-	waited := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusySince(c.e, ago(seconds), now) } }
-	waiting := lanes.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
+	marked := func(seconds int) change { return func(c *scene) { c.e = outbox.MarkBusy(c.e, ago(seconds)) } }
+	waited := func(seconds int) change { return func(c *scene) { c.e = outbox.MarkBusySince(c.e, ago(seconds), now) } }
+	waiting := outbox.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
 	for name, want := range map[string]struct {
 		changes  []change
 		state    State
 		cause    string
 		sessions int64
 	}{
-		"almost an hour":          {changes: []change{waited(3599)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
-		"an hour":                 {changes: []change{waited(3600)}, state: LongTurn, cause: lanes.BusyReason, sessions: 1},
-		"after many other turns":  {changes: []change{marked(59)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
-		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"almost an hour":          {changes: []change{waited(3599)}, state: AwaitsTurn, cause: outbox.ReasonInTurn, sessions: 1},
+		"an hour":                 {changes: []change{waited(3600)}, state: LongTurn, cause: outbox.ReasonInTurn, sessions: 1},
+		"after many other turns":  {changes: []change{marked(59)}, state: AwaitsTurn, cause: outbox.ReasonInTurn, sessions: 1},
+		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: outbox.ReasonInTurn, sessions: 1},
 		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, sessions: 1},
 		"the worker is gone":      {changes: []change{marked(100), seen(150)}, state: NoWorker},
 		"no worker asks any more": {changes: []change{marked(600)}, state: Overdue},

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // Delivery is something that was printed for an agent, and may not have reached it. It is stored as JSON.
@@ -38,8 +38,8 @@ type Content struct {
 	Through    int64        `json:"through,omitempty"` // the position after the pull
 	Counts     inbox.Counts `json:"counts,omitzero"`   // what its status line has reported
 
-	IsAboutJobs bool           `json:"jobs,omitempty"`
-	GoneJobs    []jobs.GoneJob `json:"gone,omitempty"` // the jobs of which it has said that they are no longer held
+	IsAboutJobs bool                  `json:"jobs,omitempty"`
+	GoneJobs    []sessionjobs.GoneJob `json:"gone,omitempty"` // the jobs of which it has said that they are no longer held
 
 	// EarlierText is mail that a release up to 0.9.0 has saved without its ids.
 	EarlierText string `json:"text,omitempty"`

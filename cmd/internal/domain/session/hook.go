@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
 // HookEvent describes the occasion on which a host runs a hook that delivers mail.

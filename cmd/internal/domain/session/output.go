@@ -4,15 +4,16 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // HookOutput returns the text that a hook prints for a plan. It is the output of a pull without the
 // status lines that are of no use to an agent (HOOK-5.2), and with a line before each batch that needs
 // acks (HOOK-8). program is how that line's command begins. If it is empty, there is no such line.
-// isBrief and begun are for [jobs.Advice].
-func HookOutput(plan inbox.Plan, program string, isBrief bool, begun []jobs.ID) string {
+// isBrief and begun are for [sessionjobs.Advice].
+func HookOutput(plan inbox.Plan, program string, isBrief bool, begun []sessionjobs.ID) string {
 	var out strings.Builder
 	for _, batch := range plan.Batches {
 		if !batch.Printed {
@@ -43,13 +44,13 @@ func needsStatusLine(batch inbox.Batch) bool {
 
 // ackAdvice returns the text that tells an agent how to ack the items of a batch, or "" if they need
 // no ack. It stands before the items, where it cannot be taken for a part of one.
-func ackAdvice(batch inbox.Batch, program string, isBrief bool, begun []jobs.ID) string {
+func ackAdvice(batch inbox.Batch, program string, isBrief bool, begun []sessionjobs.ID) string {
 	rules := batch.Subscription.Rules
 	if rules.Consume != inbox.OnAck || len(batch.Items) == 0 {
 		return ""
 	}
 	if jobs.AreLeased(batch.Subscription) {
-		return jobs.Advice(batch, program, isBrief, begun)
+		return sessionjobs.Advice(batch, program, isBrief, begun)
 	}
 	item, id := "an item below", "ID"
 	if len(batch.Items) == 1 {

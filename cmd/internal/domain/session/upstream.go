@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // PublicGitHub is GitHub's own server, as opposed to an Enterprise server.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Rules: SES-9.14, SES-9.20

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/domain/jobs"
 )
 
 // Reason says why mail does not wake a session now.
@@ -68,7 +69,7 @@ type Facts struct {
 	WakingOff     bool      // init has turned waking off
 	PausedUntil   time.Time // zero if it is not paused
 	Waiter        Waiter
-	Worker        jobs.Worker
+	Worker        sessionjobs.Worker
 	ScreenUnknown bool // it is unknown which conversation the terminal shows
 }
 

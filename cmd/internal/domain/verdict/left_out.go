@@ -1,6 +1,6 @@
 package verdict
 
-import "github.com/tundish-go/tundish/internal/domain/quote"
+import "github.com/tundish-go/tundish/domain/quote"
 
 // OnOtherBranch is the LeftOut.Why of a run of the same commit elsewhere.
 const OnOtherBranch = "it ran for another branch or fork"

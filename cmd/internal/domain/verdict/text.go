@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 const maxNames = 5 // how many names a sentence lists

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 )
 
 // Outcome is the current status of one check.

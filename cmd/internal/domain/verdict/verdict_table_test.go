@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 

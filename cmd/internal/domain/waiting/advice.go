@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 // hasPassedToUser reports whether it would be the agent's turn, if that agent had been told and were at work.

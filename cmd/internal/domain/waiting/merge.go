@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/polls"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 const maxSuspects = 5 // how many commits an entry lists one by one

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/domain/quote"
 )
 
 const (

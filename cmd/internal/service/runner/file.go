@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // SourceSchedule returns the stored runs of the sources. It is empty if the file is missing or damaged.

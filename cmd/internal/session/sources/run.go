@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/capture"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/ports"

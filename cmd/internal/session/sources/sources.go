@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 	"github.com/tundish-go/tundish/cmd/internal/session/screen"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 

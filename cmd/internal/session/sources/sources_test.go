@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/sources"
-	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/domain/source"
 )
 
 // newRunner returns the runner of the only source of a home folder, whose database is in the folder state.

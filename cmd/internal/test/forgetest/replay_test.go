@@ -16,7 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/builds/gitea"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/test/giteatest"
 )
 

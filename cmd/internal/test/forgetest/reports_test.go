@@ -21,7 +21,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/builds/poller"
 	"github.com/tundish-go/tundish/cmd/internal/builds/recording"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/internal/test/short"
 )

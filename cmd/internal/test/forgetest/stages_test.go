@@ -9,7 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/builds/github"
 	"github.com/tundish-go/tundish/cmd/internal/builds/gitlab"
-	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/domain/forges"
 	"github.com/tundish-go/tundish/internal/test/giteatest"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/internal/test/gitlabtest"

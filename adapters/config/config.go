@@ -1,0 +1,208 @@
+// Package config reads tundish's configuration file: where the database is, how long queues keep
+// their items, and the settings of the outbox, webhooks, the poller and notifications. Start
+// reading at keys.go, which lists the keys. value.go reads the YAML and builds errors that name the
+// file, the line and the key. sources.go reads sources.yml in the same way.
+//
+// No guide shows this package, so any release may change it.
+package config
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"unicode"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/lib/syspath"
+)
+
+const (
+	// DefaultDatabase is the path of the database if neither a flag nor the configuration names one
+	// (CFG-2).
+	DefaultDatabase = "~/.local/state/tundish/tundish.db"
+
+	defaultFile  = "~/.config/tundish/config.yml"
+	maxFileBytes = 1 << 20 // far more than anybody writes by hand
+)
+
+// Config is a configuration. The zero value means that nothing is set, as without a file
+// (CFG-2).
+type Config struct {
+	// Database is the path of the database, or the address of a server. Empty means the default. A
+	// relative path in the file has been joined with the file's folder, so it is relative only if
+	// the file's own path is. It may contain "..", which only package syspath applies correctly.
+	Database string
+	// Password is the password of the server's address. It has been removed from Database.
+	Password string
+	// ContainerOnly is the user's promise that the database is opened only from inside a container,
+	// and never from the machine that runs the container. It allows changes to a database in a
+	// folder that Docker Desktop or virtiofs shares with that machine (STO-5).
+	ContainerOnly bool
+	// NoLastWords says that last_words is false, so what an agent last said is neither kept nor shown (SEE-6).
+	NoLastWords bool
+	// Queues holds the retention limits of the queues that the file lists.
+	Queues map[string]inbox.Retention
+	Outbox Outbox
+	Listen Listen
+	Watch  Watch
+	Notify Notify
+	// Warnings name the settings that are valid, but may not mean what their author meant.
+	Warnings []string
+}
+
+// Retention returns the limits of a queue. A queue that the file lists has only the limits given
+// there, and any other queue has the defaults (CFG-2).
+func (c *Config) Retention(queue string) inbox.Retention {
+	if limits, listed := c.Queues[queue]; listed {
+		return limits
+	}
+	return inbox.DefaultRetention()
+}
+
+// File returns the path of the file that [Load] reads when it is given path. That is the default
+// file if path is empty. A leading ~/ is expanded.
+func File(path string, home func() (string, error)) (string, error) {
+	return UnderHome(cmp.Or(path, defaultFile), home)
+}
+
+// Load reads the configuration. An empty path means the default file, which need not
+// exist. Any other file must exist (CFG-2). Home is called only if a path begins with ~/
+// (CFG-1). Errors are *domain.Error values.
+func Load(path string, home func() (string, error)) (Config, error) {
+	file, err := File(path, home)
+	if err != nil {
+		return Config{}, err
+	}
+
+	text, mode, err := readFile(file)
+	absent := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+	switch {
+	case err == nil && len(text) > maxFileBytes:
+		return Config{}, value{file: file}.errorf("the file is longer than %d bytes, which is too long for a configuration", maxFileBytes)
+	case err == nil:
+		return parse(file, text, mode, home)
+	case absent && path == "":
+		return Config{}, nil
+	case absent:
+		return Config{}, &domain.Error{
+			Code: domain.Invalid, Text: "the configuration cannot be read: " + file + " does not exist", Remedy: "create it, or name none to use the default one",
+		}
+	case errors.Is(err, fs.ErrPermission): // it may hold limits of retention, so the defaults will not do
+		return Config{}, &domain.Error{
+			Code: domain.IO, Text: "the configuration cannot be read", Err: err,
+			Remedy: `give this user access, or name another file with --config or the library's config option; the line "format: 1" is enough`,
+		}
+	}
+	return Config{}, &domain.Error{Code: domain.IO, Text: "the configuration cannot be read", Err: err}
+}
+
+// parse reads the text of a configuration. File is its path, for errors and for relative paths, and
+// mode is its file mode.
+func parse(file string, text []byte, mode fs.FileMode, home func() (string, error)) (c Config, err error) {
+	root, err := parseDocument(file, text)
+	if err == nil {
+		root.warnings = &c.Warnings
+		err = root.read(c.keys(home))
+	}
+	if err == nil && root.child("format").isNull() {
+		err = root.Wrong("format", "the format is missing; the first line of the file must be format: 1")
+	}
+	if err == nil {
+		err = c.checkPasswordIsPrivate(root, mode)
+	}
+	c.Outbox.value = root.child("outbox")
+	return c, addFormatHint(addInvisibleCharacterHint(err, text), text)
+}
+
+// addFormatHint spares the author of a new file a second refusal, after they have corrected another fault.
+func addFormatHint(err error, text []byte) error {
+	refusal, ok := errors.AsType[*domain.Error](err)
+	if ok && !strings.Contains(string(text), "format") && !strings.Contains(err.Error(), "format: 1") {
+		refusal.Remedy = strings.TrimPrefix(refusal.Remedy+"; also add the first line format: 1", "; ")
+	}
+	return err
+}
+
+// readFile returns the content and the mode of a file. It reads one byte more than maxFileBytes, so
+// that the caller can detect a file that is too long.
+func readFile(path string) ([]byte, fs.FileMode, error) {
+	file, err := home.Open(path)
+	if err != nil {
+		return nil, 0, err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return nil, 0, err
+	}
+	if info.IsDir() {
+		return nil, 0, fmt.Errorf("%s is a folder, not a configuration file", path)
+	}
+	text, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
+	return text, info.Mode(), err
+}
+
+// databasePath checks and resolves the value of the key database, if it is a path (CFG-3).
+func databasePath(text, file string, home func() (string, error)) (string, error) {
+	switch {
+	case address.CheckPath(text) != nil:
+		return "", address.CheckPath(text)
+	case text == "":
+		return "", errors.New("the path is empty; name a file, or leave the key out")
+	case strings.HasPrefix(text, ":memory:"):
+		return "", errors.New(":memory: would be lost at once; name a file")
+	case strings.ContainsRune(text, 0):
+		return "", errors.New("the path contains a NUL character")
+	case text == "~":
+		return "", errors.New("~ is a folder; name a file, such as ~/tundish.db")
+	}
+	return resolvePath(text, file, home)
+}
+
+// resolvePath resolves a path that is written in the configuration file. It expands ~/, and takes a
+// relative path as relative to the file's folder.
+func resolvePath(text, file string, home func() (string, error)) (string, error) {
+	switch {
+	case strings.HasPrefix(text, "~/"):
+		return UnderHome(text, home)
+	case Unexpanded(text) != nil:
+		return "", Unexpanded(text)
+	case filepath.IsAbs(text):
+		return text, nil
+	}
+	folder, _ := filepath.Split(file)
+	return syspath.Join(folder, text), nil
+}
+
+// Unexpanded returns an error for a path with a part that only a shell would expand, such as $HOME
+// or ~ann. Taken literally, that part would become the name of a folder. tundish does not expand
+// it, because a hook has a different environment than the user's shell, and would open a different
+// database (CFG-3).
+func Unexpanded(path string) error {
+	for i, part := range strings.Split(filepath.ToSlash(path), "/") {
+		isTildeName := len(part) > 1 && part[0] == '~'
+		isUsersHome := isTildeName && i == 0 && part != path // ~ann/…, but not a file named ~ann
+		if startsWithShellVariable(part) || isUsersHome {
+			return fmt.Errorf("%s is not expanded; write the folder's own path, or ~/ for your home folder", part)
+		}
+	}
+	return nil
+}
+
+// startsWithShellVariable reports whether a name begins like $NAME or ${NAME}.
+func startsWithShellVariable(name string) bool {
+	if len(name) < 2 || name[0] != '$' {
+		return false
+	}
+	c := name[1]
+	isLetter := c <= unicode.MaxASCII && unicode.IsLetter(rune(c))
+	return c == '{' || c == '_' || isLetter
+}

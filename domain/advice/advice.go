@@ -1,0 +1,139 @@
+// Package advice formats a suggested fix for each front end: as flags in a shell, as the arguments of a call to
+// one of our servers, or as Go (SURE-7).
+//
+// No guide shows this package, so any release may change it.
+package advice
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/domain/ruleflags"
+)
+
+// Language is the way in which somebody calls tundish.
+type Language uint8
+
+// The languages. Call stands for MCP, JSON-RPC and Python, whose arguments have the same names.
+const (
+	Go Language = iota
+	Shell
+	Call
+)
+
+// Caller is the reader of a remedy. The zero value is a Go program.
+type Caller struct {
+	Language Language
+	// Only Shell needs these two. Join quotes words. CommandLine also puts the program and its --db before them.
+	Join, CommandLine func(words ...string) string
+}
+
+// Choose returns the text for the caller's language.
+func (c Caller) Choose(inGo, inShell, inCall string) string {
+	return [...]string{Go: inGo, Shell: inShell, Call: inCall}[c.Language]
+}
+
+// Reword adapts the remedy of a store, which does not know its caller and so writes for a shell. It changes err,
+// and returns it.
+func (c Caller) Reword(err error, inShell, elsewhere string) error {
+	if refusal, ok := errors.AsType[*domain.Error](err); ok && c.Language != Shell && strings.Contains(refusal.Remedy, inShell) {
+		refusal.Remedy = strings.Replace(refusal.Remedy, inShell, elsewhere, 1)
+	}
+	return err
+}
+
+// Option returns the caller's name for a flag, such as MaxAttempts or max_attempts for "max-attempts".
+func (c Caller) Option(flag string) string {
+	if flag == "as" {
+		return c.Choose("Subscriber", "--as", "the subscriber")
+	}
+	return c.Choose(goName(flag), "--"+flag, strings.ReplaceAll(flag, "-", "_"))
+}
+
+// Rules writes rules as the caller gives them.
+func (c Caller) Rules(flags ...ruleflags.Flag) string {
+	if c.Language == Shell {
+		return c.Join(ruleflags.Words(flags)...)
+	}
+	rules := make([]string, len(flags))
+	for i, f := range flags {
+		if c.Language == Go {
+			rules[i] = c.Option(f.Name) + ": " + goValue(f)
+		} else {
+			rules[i] = c.Option(f.Name) + " " + jsonValue(f)
+		}
+	}
+	return strings.Join(rules, ", ")
+}
+
+// Subscribe writes the call that binds a subscriber to a subscription and sets its rules, if any are given. An
+// empty subscriber becomes a placeholder.
+func (c Caller) Subscribe(name, subscriber string, rules ...ruleflags.Flag) string {
+	subscriber = cmp.Or(subscriber, "WHO")
+	if c.Language == Shell {
+		return c.CommandLine(append([]string{"subscribe", name, "--as", subscriber}, ruleflags.Words(rules)...)...)
+	}
+	var goRules, callRules string
+	if len(rules) > 0 {
+		goRules, callRules = ", Rules: &inbox.Rules{"+c.Rules(rules...)+"}", " and "+c.Rules(rules...)
+	}
+	if c.Language == Go {
+		return fmt.Sprintf("Subscribe(ctx, app.Subscribe{Name: %q, Subscriber: %q%s})", name, subscriber, goRules)
+	}
+	return fmt.Sprintf("subscribe, giving %q, the subscriber %q%s", name, subscriber, callRules)
+}
+
+// CheckRules is [inbox.Rules.Check]. If the rules only lack a companion, the remedy spells that out.
+func (c Caller) CheckRules(rules inbox.Rules) error {
+	err := rules.Check()
+	if err == nil {
+		return nil
+	}
+	limited, leasing := rules, rules
+	limited.Limit = cmp.Or(rules.Limit, 1)
+	leasing.Share, leasing.Consume = inbox.One, inbox.OnAck
+	refusal, _ := errors.AsType[*domain.Error](err)
+	switch {
+	case limited.Check() == nil:
+		refusal.Remedy = "for the newest item, add " + c.Rules(ruleflags.Flag{Name: "limit", Value: "1"})
+	case rules.OrderByKey && leasing.Check() == nil:
+		refusal.Remedy = "use " + c.Rules(ruleflags.Leasing()...)
+	case c.Language != Go: // they spell a choice such as on_ack with a hyphen
+		refusal.Remedy = strings.ReplaceAll(refusal.Remedy, "_", "-")
+	}
+	return refusal
+}
+
+// goName turns "on-ack" into "OnAck".
+func goName(dashed string) string {
+	var name strings.Builder
+	for word := range strings.SplitSeq(dashed, "-") {
+		name.WriteString(strings.ToUpper(word[:1]) + word[1:])
+	}
+	return name.String()
+}
+
+func goValue(f ruleflags.Flag) string {
+	switch f.Name {
+	case "share", "consume", "select":
+		return "inbox." + goName(f.Value)
+	case "start":
+		return "inbox.Start" + goName(f.Value)
+	case "lease", "every":
+		seconds, _ := inbox.ParseDuration(f.Value) // ruleflags has written it
+		return strconv.FormatInt(seconds, 10)
+	}
+	return jsonValue(f)
+}
+
+func jsonValue(f ruleflags.Flag) string {
+	if f.IsSwitch() || f.Name == "limit" || f.Name == "max-attempts" {
+		return f.Value
+	}
+	return domain.JSON(f.Value)
+}

@@ -1,0 +1,23 @@
+package advice
+
+import (
+	"strconv"
+	"strings"
+)
+
+// This file spells the command in the mail of the recipe jobs, the only recipe that names tundish.
+// Its template cannot do that: it is stored once for all machines, and earlier releases run it too.
+
+// recipeSentence is the part of the recipe's template that is the same in every release.
+const recipeSentence = `"\(.payload.job) failed with exit code \(.payload.exit). Log: tundish show \(.id)"`
+
+// WithProgram returns the text that a template has made of an item, with program at the start of the
+// recipe's command. The text is unchanged if program is empty, or if the template lacks the recipe's
+// sentence (HOOK-7.3).
+func WithProgram(text, template string, id int64, program string) string {
+	if program == "" || !strings.Contains(template, recipeSentence) {
+		return text
+	}
+	arguments := " show " + strconv.FormatInt(id, 10)
+	return strings.Replace(text, ". Log: tundish"+arguments, ". Log: "+program+arguments, 1)
+}

@@ -1,0 +1,185 @@
+// Package forges has one row for each kind of forge, with its words and its commands. Hooks and rules take
+// these from here, so that they name no forge and link no HTTP. It also describes the servers that the
+// user has listed.
+//
+// No guide shows this package, so any release may change it.
+package forges
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Kind names a forge in the configuration and in stored states. The zero value means GitHub, because
+// earlier releases knew no other.
+type Kind string
+
+// The kinds.
+const (
+	GitHub Kind = ""
+	GitLab Kind = "gitlab"
+	Gitea  Kind = "gitea"
+)
+
+// Forge is the row of one kind. In its commands, {server} stands for a server's name, {login} for that with
+// its port, and {address} for the address of its pages.
+type Forge struct {
+	Kind  Kind
+	Names []string // the values of the key kind that mean it, the usual one first
+	Title string
+
+	Pull      string // what it calls a pull request
+	PullShort string // the abbreviation of that
+	PullSign  string // what precedes the number of one
+
+	PullPath   string // what stands between a repository and that number in an address
+	ChecksPath string // what follows that address for the page of its checks; empty if there is none
+	CommitPath string // what stands between a repository and a commit
+
+	ConflictStopsChecks bool // a pull request with a conflict starts no checks
+	HasSubgroups        bool // a repository's name can have more than two parts
+
+	APIPath      string // where a server has its API, unless it is one of Cloud
+	Tool         string // its program for the terminal
+	LoginCommand string
+	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login by itself.
+	LogoutCommand string
+	// InitFlags are the flags with which tundish init makes sessions hear of a server.
+	InitFlags string
+	// WatchCommand follows the checks of the current branch. It is empty if Tool cannot.
+	WatchCommand string
+	// MergeCommand merges the pull request of {branch} in the repository {repo}, whose address is {url}. It
+	// is empty if Tool needs the pull request's number, which a sandboxed command could forge.
+	MergeCommand string
+
+	Token  TokenSources
+	Logins LoginList
+}
+
+// LoginList says where init finds the servers that Tool knows, without contacting them.
+type LoginList struct {
+	Arguments []string // make it print them as JSON, each with a url
+	// Otherwise they are the hosts in its config.yml. That is in the folder that FolderVariable names, or else
+	// in Folder among the user's configurations.
+	Folder, FolderVariable string
+}
+
+// TokenSources says where a forge's token is found, if the configuration names no file (WATCH-3).
+type TokenSources struct {
+	Variables []string
+	// ServerVariable names the server that Variables are for. If it is empty, they are for any server.
+	ServerVariable string
+	// Cloud lists the servers that the forge's maker runs, with a leading dot for all below a domain. They
+	// have CloudVariables in place of Variables, and their API on the host "api." before their name.
+	Cloud, CloudVariables []string
+
+	// Query makes Tool print the token. OlderQuery is for the versions that lack it, and may be zero.
+	Query, OlderQuery TokenQuery
+	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has none.
+	AccountFlag  string
+	PathVariable string // may name the file of Tool
+}
+
+// TokenQuery is a call of a forge's tool. {authority} stands for the host and the port of the API, and {login} for
+// each of [Server.LoginNames] in turn. The first group of Pattern finds the token in the output.
+type TokenQuery struct {
+	Arguments      []string
+	Input, Pattern string
+}
+
+// All returns the rows, GitHub's first.
+func All() []Forge {
+	return []Forge{
+		{
+			Kind: GitHub, Names: []string{"github"}, Title: "GitHub",
+			Pull: "pull request", PullShort: "PR", PullSign: "#", ConflictStopsChecks: true,
+			PullPath: "/pull/", ChecksPath: "/checks", CommitPath: "/commit/",
+			APIPath: "/api/v3", Tool: "gh", LoginCommand: "gh auth login --hostname {server}", WatchCommand: "gh pr checks --watch",
+			MergeCommand: "gh pr merge {branch} -R {repo}", InitFlags: "--watch",
+			Token: TokenSources{
+				Variables: []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"},
+				Cloud:     []string{"github.com", ".ghe.com"}, CloudVariables: []string{"GH_TOKEN", "GITHUB_TOKEN"},
+				Query:       TokenQuery{Arguments: []string{"auth", "token", "--hostname", "{server}"}, Pattern: `(?s)(.+)`},
+				AccountFlag: "--user", PathVariable: "GH_PATH",
+			},
+		},
+		{
+			Kind: GitLab, Names: []string{"gitlab"}, Title: "GitLab",
+			Pull: "merge request", PullShort: "MR", PullSign: "!", HasSubgroups: true,
+			PullPath: "/-/merge_requests/", ChecksPath: "/pipelines", CommitPath: "/-/commit/",
+			APIPath: "/api/v4", Tool: "glab", LoginCommand: "glab auth login --hostname {login}", WatchCommand: "glab ci status --live",
+			MergeCommand: "glab mr merge {branch} -R {url}", InitFlags: "--gitlab {server}",
+			Token: TokenSources{
+				Variables: []string{"GITLAB_TOKEN", "GITLAB_ACCESS_TOKEN", "OAUTH_TOKEN"}, ServerVariable: "GITLAB_HOST",
+				Query:      TokenQuery{Arguments: []string{"auth", "credential-helper", "--repo", "https://{login}/group/project"}, Pattern: `"token":\s*"([^"]+)"`},
+				OlderQuery: TokenQuery{Arguments: []string{"auth", "git-credential", "get"}, Input: "protocol=https\nhost={login}\n\n", Pattern: `(?m)^password=(.+)`},
+			},
+			Logins: LoginList{Folder: "glab-cli", FolderVariable: "GLAB_CONFIG_DIR"},
+		},
+		{
+			Kind: Gitea, Names: []string{"gitea", "forgejo"}, Title: "Gitea",
+			Pull: "pull request", PullShort: "PR", PullSign: "#",
+			PullPath: "/pulls/", CommitPath: "/commit/",
+			APIPath: "/api/v1", Tool: "tea", LoginCommand: "tea login add --url {address}", InitFlags: "--gitea {server}",
+			LogoutCommand: "tea login delete NAME",
+			Token: TokenSources{
+				Variables: []string{"GITEA_TOKEN"}, ServerVariable: "GITEA_INSTANCE_URL",
+				Query: TokenQuery{Arguments: []string{"login", "helper", "get"}, Input: "protocol=https\nhost={authority}\n\n", Pattern: `(?m)^password=(.+)`},
+			},
+			Logins: LoginList{Arguments: []string{"login", "list", "--output", "json"}},
+		},
+	}
+}
+
+// Forge returns the row of a kind. An unknown kind, as in a forged state, gets GitHub's.
+func (k Kind) Forge() Forge {
+	all := All()
+	return all[max(0, slices.IndexFunc(all, func(f Forge) bool { return f.Kind == k }))]
+}
+
+// Named returns the row for a value of the key kind.
+func Named(name string) (forge Forge, ok bool) {
+	for _, forge := range All() {
+		if slices.Contains(forge.Names, strings.ToLower(name)) {
+			return forge, true
+		}
+	}
+	return forge, false
+}
+
+// Listable returns the rows of the forges whose servers tundish init can list in watch.hosts.
+func Listable() []Forge {
+	return slices.DeleteFunc(All(), func(f Forge) bool { return !strings.Contains(f.InitFlags, "{server}") })
+}
+
+// BareLoginCommand returns LoginCommand without its flags, so that the tool asks for the server.
+func (f Forge) BareLoginCommand() string {
+	command, _, _ := strings.Cut(f.LoginCommand, " --")
+	return command
+}
+
+// BeforeNewLogin returns the words that must precede the advice to log in again, or "". A tool that keeps
+// the old login beside the new one would go on giving the old token.
+func (f Forge) BeforeNewLogin() string {
+	if f.LogoutCommand == "" {
+		return ""
+	}
+	return "remove the old login with " + f.LogoutCommand + ", and "
+}
+
+// UsualVariable returns the variable in which most users have their token.
+func (f Forge) UsualVariable() string {
+	return slices.Concat(f.Token.CloudVariables, f.Token.Variables)[0]
+}
+
+// Number returns the short name of a pull request, such as "#7".
+func (f Forge) Number(number int) string { return f.PullSign + strconv.Itoa(number) }
+
+// PullName returns words such as "pull request #7".
+func (f Forge) PullName(number int) string { return f.Pull + " " + f.Number(number) }
+
+// CapitalPullName is like PullName, for the beginning of a sentence.
+func (f Forge) CapitalPullName(number int) string {
+	return strings.ToUpper(f.Pull[:1]) + f.PullName(number)[1:]
+}

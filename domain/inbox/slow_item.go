@@ -1,0 +1,86 @@
+package inbox
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+)
+
+// This file decides what happens to an item for whose filter or template a pull had too little time.
+//
+// Such an item stays unread, because the machine may only have been busy. But it must not slow every hook, so after
+// two timeouts they leave it to pulls that have more time (PULL-15.13).
+
+// SlowItemPrefix begins the names of the states that hold a [SlowItem].
+const SlowItemPrefix = "tundish/slow-item/"
+
+// Hooks leave an item from its second timeout on. They try it again after a pause, which doubles with each further
+// timeout, so that it also arrives where no waiter runs.
+const (
+	timeoutsToLeave     = 2
+	firstPauseSeconds   = 60
+	longestPauseSeconds = 3600
+)
+
+// SlowItem describes the last item that has timed out for one binding. The zero value means that none has.
+type SlowItem struct {
+	Subscription string `json:"subscription"`
+	Subscriber   string `json:"subscriber"`
+	Item         int64  `json:"item"`
+	Expressions  uint32 `json:"expressions"` // a checksum of the filter and the template
+	Timeouts     int    `json:"timeouts"`
+	At           int64  `json:"at"`             // the Unix second of the last timeout
+	Told         bool   `json:"told,omitempty"` // the subscriber has been sent [SlowItem.Message]
+}
+
+// SlowItemState returns the name of the state with a binding's record.
+func SlowItemState(b Binding) string { return SlowItemPrefix + b.Subscription + "/" + b.Subscriber }
+
+// ParseSlowItem reads the data of a state. A missing or damaged one gives the zero value, so that the item is simply tried.
+func ParseSlowItem(data []byte) (r SlowItem) {
+	if json.Unmarshal(data, &r) != nil {
+		return SlowItem{}
+	}
+	return r
+}
+
+// AfterTimeout returns the record that follows r when an item times out at the Unix second now.
+func (r SlowItem) AfterTimeout(b BoundSubscription, item, now int64) SlowItem {
+	expressions := checksum(b.Subscription.Rules)
+	if r.Item != item || r.Expressions != expressions {
+		r = SlowItem{Subscription: b.Binding.Subscription, Subscriber: b.Binding.Subscriber, Item: item, Expressions: expressions}
+	}
+	r.Timeouts++
+	r.At = now
+	return r
+}
+
+// IsLasting reports whether the item has timed out so often that somebody should hear of it.
+func (r SlowItem) IsLasting() bool { return r.Timeouts >= timeoutsToLeave }
+
+// HoldsUp reports whether the item is lasting and still unread, under the expressions that were too slow for it.
+func (r SlowItem) HoldsUp(rules Rules, position int64) bool {
+	return r.IsLasting() && r.Expressions == checksum(rules) && r.Item > position
+}
+
+// IsLeft reports whether a hook at the Unix second now does not even try the item.
+func (r SlowItem) IsLeft(rules Rules, now int64) bool {
+	if !r.IsLasting() || r.Expressions != checksum(rules) {
+		return false
+	}
+	doublings := min(r.Timeouts-timeoutsToLeave, 10)
+	pause := min(int64(firstPauseSeconds)<<doublings, longestPauseSeconds)
+	return r.At <= now && now < r.At+pause
+}
+
+// Message tells the subscriber how to get the item. pull is the command line that does it.
+func (r SlowItem) Message(pull string) string {
+	return fmt.Sprintf("Item %d of your subscription %s takes longer to filter than a hook may run, perhaps because this machine is busy. "+
+		"It stays unread, with the items after it. Unless it has arrived meanwhile, run: %s\nThis message needs no reply.", r.Item, r.Subscription, pull)
+}
+
+func checksum(rules Rules) uint32 {
+	sum := fnv.New32a()
+	_, _ = sum.Write([]byte(rules.Filter + "\x00" + rules.Template)) // it never fails
+	return sum.Sum32()
+}

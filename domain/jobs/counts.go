@@ -1,0 +1,89 @@
+package jobs
+
+import (
+	"fmt"
+	"strconv"
+)
+
+// This file holds the pure rules about a queue of jobs as a whole: how far it has got ([Counts]), when the
+// user is told of its end ([Ledger]), and which jobs can be cancelled (JOB-5 to JOB-7).
+
+// MaxCounted is the most rows that are read for one count, so that its cost does not grow with the queue.
+const MaxCounted = 10_000
+
+// Counts says what has become of the stored jobs of a subscription that leases (JOB-5.1).
+type Counts struct {
+	Done, Running, Dead int64
+	Waiting             int64 // includes retries, and scheduled messages that are due
+	HeldUp              int64 // behind a dead letter, and not among Waiting
+	IsPaused            bool
+
+	// These say that counting has stopped early, so that the count is a lower bound.
+	MoreDone, MoreRunning, MoreWaiting bool
+}
+
+// With returns the counts with one more item. One that no worker will get, such as an expired one, is not a job.
+func (c Counts) With(state State) Counts {
+	switch state {
+	case Done:
+		c.Done++
+	case Running:
+		c.Running++
+	case Waiting, Retrying, Broken:
+		c.Waiting++
+	case Dead:
+		c.Dead++
+	}
+	return c
+}
+
+// Open returns how many of the counted jobs are running, or will run without anybody's help.
+func (c Counts) Open() int64 { return c.Running + c.Waiting }
+
+// HasOpen reports whether a job is open, or may be among those that were not counted (JOB-5.2).
+func (c Counts) HasOpen() bool { return c.Open() > 0 || c.MoreRunning || c.MoreWaiting }
+
+// Part is the number of jobs in one state.
+type Part struct {
+	Word    string
+	Count   int64
+	IsBound bool // there may be more
+}
+
+// Figure returns the count, with a plus sign if it is a lower bound.
+func (p Part) Figure() string {
+	if p.IsBound {
+		return strconv.FormatInt(p.Count, 10) + "+"
+	}
+	return strconv.FormatInt(p.Count, 10)
+}
+
+func (p Part) String() string { return p.Figure() + " " + p.Word }
+
+// Parts returns the four counts that are always shown, in their order.
+func (c Counts) Parts() [4]Part {
+	return [4]Part{{"done", c.Done, c.MoreDone}, {"running", c.Running, c.MoreRunning}, {"waiting", c.Waiting, c.MoreWaiting}, {"dead", c.Dead, false}}
+}
+
+// Remark returns what keeps jobs from running, such as "3 held up, paused", or "".
+func (c Counts) Remark() string {
+	switch {
+	case c.HeldUp > 0 && c.IsPaused:
+		return fmt.Sprintf("%d held up, paused", c.HeldUp)
+	case c.HeldUp > 0:
+		return fmt.Sprintf("%d held up", c.HeldUp)
+	case c.IsPaused:
+		return "paused"
+	}
+	return ""
+}
+
+// String returns words such as "9 done, 1 running, 2 waiting, 0 dead".
+func (c Counts) String() string {
+	parts := c.Parts()
+	text := fmt.Sprintf("%s, %s, %s, %s", parts[0], parts[1], parts[2], parts[3])
+	if remark := c.Remark(); remark != "" {
+		text += ", " + remark
+	}
+	return text
+}

@@ -1,0 +1,42 @@
+package jobs
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Usage says what the subscriptions of a queue have done with some of its items.
+type Usage struct {
+	Readers []inbox.QueueReader
+	Acks    []inbox.Ack
+	Leases  []inbox.Lease
+	Shown   []int64 // the items that a subscriber has received without a lease, and has yet to ack
+}
+
+// Deletable returns the items that a subscription has acked before a Unix second, and that no other
+// needs, in ascending order. An item is needed while it is unread, awaits an ack, or is a dead letter.
+// Nobody knows what a subscription with unusable rules needs, so it keeps all items (LIB-16).
+func (u Usage) Deletable(subscription string, before int64) (items []int64) {
+	if slices.ContainsFunc(u.Readers, func(r inbox.QueueReader) bool { return r.Subscription.Broken != "" }) {
+		return nil
+	}
+	for _, ack := range u.Acks {
+		if ack.Subscription == subscription && ack.At < before {
+			items = append(items, ack.Item)
+		}
+	}
+	slices.Sort(items)
+
+	isNeeded := map[int64]bool{}
+	for _, loss := range inbox.Losses(u.Readers, items, u.Acks, u.Leases) {
+		isNeeded[loss.Item] = true
+	}
+	for _, lease := range u.Leases {
+		isNeeded[lease.Item] = true
+	}
+	for _, item := range u.Shown {
+		isNeeded[item] = true
+	}
+	return slices.DeleteFunc(items, func(item int64) bool { return isNeeded[item] })
+}

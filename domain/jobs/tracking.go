@@ -1,0 +1,239 @@
+package jobs
+
+import (
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// This file says what has become of an item in a subscription, and why it has not arrived (ASK-2).
+// It uses only what is stored: no record says that a pull has printed an item, or what an earlier filter
+// made of it.
+
+// State is the word for what has become of an item.
+type State string
+
+// The states. The first five mean the same as for a job (LIB-11).
+const (
+	Waiting     State = "waiting"
+	Running     State = "running"
+	Retrying    State = "retrying"
+	Done        State = "done"
+	Dead        State = "dead"
+	Passed      State = "passed"       // every reader's position is past it, and its pull would have left no record
+	Skipped     State = "skipped"      // the position is past it, although it has never been leased
+	Rejected    State = "rejected"     // by the present filter
+	FilterError State = "filter_error" // the present filter fails on it
+	Expired     State = "expired"
+	Broken      State = "broken" // the subscription's rules cannot be used
+)
+
+// Word returns the state as screens show it. "Passed" would be read as the result of a build.
+func (s State) Word() string {
+	if s == Passed {
+		return "moved past"
+	}
+	return strings.ReplaceAll(string(s), "_", " ")
+}
+
+// OfJob returns the word that the library has for the state (LIB-11.1). It has one word for all items that no worker will get.
+func (s State) OfJob() string {
+	switch s {
+	case Done, Dead, Running, Retrying, Waiting:
+		return string(s)
+	}
+	return string(Skipped)
+}
+
+// FilterOutcome is what the present filter makes of an item. The zero value is a match.
+type FilterOutcome struct {
+	Rejects   bool
+	Error     string
+	IsUntried bool // the time for filters ran out first
+}
+
+// Facts is what a subscription has stored about an item.
+type Facts struct {
+	Subscription inbox.Subscription
+	Bindings     []inbox.Binding
+	Item         inbox.Item   // its ID is 0 while it is a scheduled message
+	Ack          *inbox.Ack   // nil if there is none
+	Lease        *inbox.Lease // nil if there is none
+	LastError    string       // of the last attempt that gave a reason
+	KeyHolder    int64        // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
+	Filter       FilterOutcome
+	IsPaused     bool // the subscription is
+	Now          int64
+}
+
+// Delivery is what has become of an item in one subscription. Commands print it as JSON.
+type Delivery struct {
+	Subscription string   `json:"subscription"`
+	State        State    `json:"state"`
+	IsJob        bool     `json:"-"`               // the subscription leases its items
+	CanRetry     bool     `json:"-"`               // it is dead, and would be delivered if it were unparked
+	Owner        string   `json:"owner,omitempty"` // who has acked it, or had its last lease
+	At           int64    `json:"at,omitempty"`    // when it was acked, leased, given back or parked
+	Until        int64    `json:"until,omitempty"` // when its lease or the delay of its retry ends
+	Attempts     int64    `json:"attempts,omitempty"`
+	Note         string   `json:"note,omitempty"`
+	Error        string   `json:"error,omitempty"`     // of its last attempt, the filter or the rules
+	Filter       string   `json:"filter,omitempty"`    // if it rejects the item or fails on it
+	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
+	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
+	Behind       int64    `json:"behind,omitempty"`    // the job with its key for which it waits
+	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
+	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
+}
+
+// NeedsFilter reports whether the state depends on the filter, which decides nothing about an item that
+// has an ack or a lease.
+func (f Facts) NeedsFilter() bool {
+	return f.Ack == nil && f.Lease == nil && f.Subscription.Rules.Filter != ""
+}
+
+// State returns the word for what has become of the item.
+func (f Facts) State() State {
+	rules, hasLease := f.Subscription.Rules, f.Lease != nil
+	isPassed := f.isPassed()
+	switch {
+	case f.Ack != nil:
+		return Done
+	case hasLease && f.Lease.IsParked(rules, f.Now):
+		return Dead
+	case hasLease && f.Lease.Held(f.Now):
+		return Running
+	case f.Subscription.Broken != "":
+		return Broken
+	case f.Filter.Error != "":
+		return FilterError
+	case f.Filter.Rejects:
+		return Rejected
+	case isPassed && !hasLease && !GrantsLeases(rules):
+		return Passed
+	case f.Item.Expired(f.Now):
+		return Expired
+	case hasLease && !inbox.HasBegun(*f.Lease):
+		return Waiting
+	case hasLease:
+		return Retrying
+	case isPassed:
+		return Skipped
+	}
+	return Waiting
+}
+
+// IsUnread reports whether the item counts as unread: a pull could deliver it now, if its key were free and the
+// subscription's rules worked (VIEW-9.5).
+func (f Facts) IsUnread() bool {
+	switch f.State() {
+	case Waiting, Broken, FilterError:
+		return true
+	case Retrying:
+		return !f.Lease.Live(f.Now)
+	}
+	return false
+}
+
+// ExpiresBeforeRetry reports whether an item that was given back or unparked will not be delivered again, because it
+// has expired by the time that its retry is due (ACK-3.18).
+func (f Facts) ExpiresBeforeRetry() bool {
+	state := f.State()
+	return f.Lease != nil && (state == Expired || state == Retrying && f.Item.Expired(f.Lease.Until))
+}
+
+// MaySupersede reports whether pulls under these rules may skip some of a number of unread items for newer ones, so that
+// the number is only a bound (VIEW-9.8).
+func MaySupersede(rules inbox.Rules, unread int64) bool {
+	switch rules.Select {
+	case inbox.Latest:
+		return unread > rules.Limit
+	case inbox.LatestPerKey:
+		return unread > 1
+	}
+	return false
+}
+
+// GrantsLeases reports whether a pull under these rules leases its items (PULL-5).
+func GrantsLeases(rules inbox.Rules) bool {
+	return rules.Share == inbox.One && rules.Consume == inbox.OnAck
+}
+
+// TracksWork reports whether a subscription's items are jobs: they go to one reader, or need an ack.
+func TracksWork(sub inbox.Subscription) bool {
+	return sub.Rules.Share == inbox.One || sub.Rules.Consume == inbox.OnAck
+}
+
+func (f Facts) isPassed() bool {
+	if isScheduled := f.Item.ID == 0; isScheduled {
+		return false
+	}
+	if f.Subscription.Rules.Share == inbox.One {
+		return f.Item.ID <= f.Subscription.Scan
+	}
+	passed, others := f.subscribers()
+	return len(passed) > 0 && len(others) == 0
+}
+
+// subscribers divides the subscribers into those whose positions are past the item, and the others.
+func (f Facts) subscribers() (passed, others []string) {
+	awaitsFirstLease := f.Lease != nil && !inbox.HasBegun(*f.Lease)
+	for _, b := range f.Bindings {
+		if bound := (inbox.BoundSubscription{Subscription: f.Subscription, Binding: b}); f.Item.ID <= bound.Position() && !awaitsFirstLease {
+			passed = append(passed, b.Subscriber)
+		} else {
+			others = append(others, b.Subscriber)
+		}
+	}
+	return passed, others
+}
+
+// Delivery returns the state with its details.
+func (f Facts) Delivery() Delivery {
+	d := Delivery{Subscription: f.Subscription.Name, State: f.State(), Error: f.LastError}
+	if l := f.Lease; l != nil && inbox.HasBegun(*l) {
+		d.Owner, d.At, d.Attempts = l.Owner, l.Granted, l.Attempts
+		if l.Live(f.Now) {
+			d.Until = l.Until
+		}
+	}
+	d.IsJob = GrantsLeases(f.Subscription.Rules)
+
+	switch d.State {
+	case Done:
+		d.Owner, d.At, d.Note = f.Ack.Owner, f.Ack.At, f.Ack.Note
+	case Dead:
+		d.At, d.CanRetry = f.Lease.Until, !f.Item.Expired(f.Now)
+	case Broken:
+		d.Error = f.Subscription.Broken
+	case FilterError:
+		d.Filter, d.Error = f.Subscription.Rules.Filter, f.Filter.Error
+	case Rejected:
+		d.Filter = f.Subscription.Rules.Filter
+	case Waiting, Passed:
+		d.PassedBy, d.WaitsFor = f.subscribers()
+	}
+
+	if d.State == Waiting && f.KeyHolder != f.Item.ID {
+		d.Behind = f.KeyHolder
+	}
+	d.Explanation = f.explain(d)
+	return d
+}
+
+// Trial is what a filter and a template make of one item, for subscribe --dry-run (ASK-5).
+type Trial struct {
+	Item    int64  `json:"item"`
+	Result  string `json:"result"`          // Match, TemplateError, or the state Rejected, FilterError or Expired
+	Text    string `json:"text,omitempty"`  // what a pull would print
+	Error   string `json:"error,omitempty"` // of the filter or the template
+	Payload []byte `json:"-"`
+
+	Truncated bool `json:"truncated,omitempty"` // Text has only the beginning of the payload
+}
+
+// The results of a Trial whose item a pull would deliver.
+const (
+	Match         = "match"
+	TemplateError = "template_error"
+)

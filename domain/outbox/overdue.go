@@ -1,0 +1,14 @@
+package outbox
+
+import "time"
+
+// OverdueLimit is how long a prompt may be due before its user is told (SEE-1.11). A running worker records a
+// heartbeat much more often.
+const OverdueLimit = 10 * time.Minute
+
+// HeartbeatFigure is the name under which the store keeps the Unix millisecond of a worker's last
+// heartbeat.
+const HeartbeatFigure = "loop_ms"
+
+// IsOverdue reports whether [OverdueLimit] has passed since a time.
+func IsOverdue(since, now time.Time) bool { return now.Sub(since) >= OverdueLimit }

@@ -1,0 +1,106 @@
+// Package quote marks text that other people wrote, so that the reader of a mail can distinguish it
+// from tundish's own words (WATCH-7.4). It does not search for particular words. Whatever a log, a
+// review or a name says, [Lines] prefixes each of its lines, and [Name] puts it in quotes unless it
+// has a harmless form.
+//
+// No guide shows this package, so any release may change it.
+package quote
+
+import (
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// Mark begins each quoted line. No line that tundish itself writes begins with it.
+const Mark = "> "
+
+// These are the maximum sizes in bytes of the results of Phrase and Address.
+const (
+	maxPhrase  = 200
+	maxAddress = 450
+)
+
+// Lines returns text as quoted lines to append to a mail. Each line is preceded by a newline and
+// [Mark]. Terminal sequences and hidden characters are removed first, because they could break a
+// line or hide a mark. An empty text gives "". The result is safe to cut at any point.
+func Lines(text string) string {
+	if text == "" {
+		return ""
+	}
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(domain.StripANSI(text))
+	text = strings.Map(func(r rune) rune {
+		if domain.Hidden(r) {
+			return -1
+		}
+		return r
+	}, text)
+	return "\n" + Mark + strings.ReplaceAll(text, "\n", "\n"+Mark)
+}
+
+// Name returns the name of a job, a branch or a person for use within a sentence. An ordinary name
+// is unchanged. A name that could end the sentence, or be mistaken for a label, is quoted by
+// [Phrase].
+func Name(name string) string {
+	if len(name) <= maxPhrase && isOrdinary(name) {
+		return name
+	}
+	return Phrase(name)
+}
+
+// Address is like [Name], but for a URL. It also quotes a URL that contains a space.
+func Address(url string) string {
+	if len(url) <= maxAddress && isOrdinary(url) && !strings.Contains(url, " ") {
+		return url
+	}
+	return Phrase(url)
+}
+
+// Phrase returns text on one line and in double quotes, with the escapes of Go. A long text is
+// shortened within the quotes, so that it leaves room for the rest of its sentence.
+func Phrase(text string) string {
+	phrase := strconv.Quote(text)
+	for size := maxPhrase; len(phrase) > maxPhrase; size-- {
+		phrase = strconv.Quote(domain.Truncate(text, size) + "…")
+	}
+	return phrase
+}
+
+// Shorten returns a text of at most size bytes unchanged. It cuts a longer one to that size, at the
+// end of a character, and adds an ellipsis.
+func Shorten(text string, size int) string {
+	if len(text) <= size {
+		return text
+	}
+	return domain.Truncate(text, size) + "…"
+}
+
+// isOrdinary reports whether a name is safe without quotes: it is printable, has no quotation
+// marks, begins like a word, and has no word that ends in punctuation such as a period or a colon.
+func isOrdinary(name string) bool {
+	if name == "" {
+		return true
+	}
+	first, _ := utf8.DecodeRuneInString(name)
+	if !isWordLike(first) && !strings.ContainsRune("._(", first) {
+		return false
+	}
+	if !utf8.ValidString(name) || strings.ContainsFunc(name, needsQuotes) {
+		return false
+	}
+	for word := range strings.FieldsSeq(name) {
+		last, _ := utf8.DecodeLastRuneInString(word)
+		if !isWordLike(last) && !strings.ContainsRune(",)/-+*_&=", last) {
+			return false
+		}
+	}
+	return true
+}
+
+// isWordLike reports whether r is a letter, an accent, a digit or a pictograph.
+func isWordLike(r rune) bool { return unicode.In(r, unicode.L, unicode.M, unicode.N, unicode.So) }
+
+func needsQuotes(r rune) bool { return r == '"' || r == '`' || !strconv.IsPrint(r) }

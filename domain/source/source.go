@@ -1,0 +1,92 @@
+// Package source holds the pure rules of sources. A source repeats a command that lists things, and sends an
+// agent what is new. Without a command, it is a timer.
+//
+// No guide shows this package, so any release may change it.
+//
+// Start with [Source] in source.go. [Source.Next] in memory.go decides what a run sends, from the [Memory] that
+// all machines share. [Runs] in runs.go is what one machine knows: when a source is due, and whether it keeps
+// failing. All times are Unix seconds, and all durations are seconds.
+package source
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// The limits of an entry (SRC-1.2).
+const (
+	MinEvery      = 5
+	MinTimerEvery = 60
+	MaxTextBytes  = 2000
+	MaxNameBytes  = inbox.MaxMailboxOwnerBytes - len(senderPrefix)
+)
+
+// senderPrefix begins the sender and the key of a source's mail. Package inbox knows it too, and offers no reply.
+const senderPrefix = "source:"
+
+// CutRemedy is the advice for a source that has a CutLine.
+const CutRemedy = "put the text in quotation marks, and any comment after them"
+
+// ExplainCut says why a source with a CutLine does not run.
+func ExplainCut(name string, line int) string {
+	return fmt.Sprintf("the source %s does not run, because its request ends before the # at sources.yml:%d, which begins a comment in YAML", name, line)
+}
+
+// Source is an entry of sources.yml.
+type Source struct {
+	Name, To string
+	Every    int64    // the pause between two runs
+	Text     string   // the user's request; may be empty, except in a timer
+	Command  []string // the program and its arguments; nil for a timer
+	JQ, ID   string   // the expressions that give the events, and the id of each; may be empty
+	OnlyNew  bool     // the first successful run only remembers
+
+	Warnings []string `json:"-"` // about what is valid, but may not mean what its author meant
+	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0; such a source must not run
+}
+
+// IsTimer reports whether the source has no command.
+func (s Source) IsTimer() bool { return s.Command == nil }
+
+// Sender returns the sender of the source's mail, which is also its key.
+func (s Source) Sender() string { return senderPrefix + s.Name }
+
+// StateName returns the name of the state that holds the source's [Memory]. A new recipient has a new memory.
+func (s Source) StateName() string { return "tundish-source/" + s.Name + "/" + s.To }
+
+// Digest changes whenever the entry is edited.
+func (s Source) Digest() string { return hash(domain.JSON(s)) }
+
+func hash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
+}
+
+// IsSender reports whether a name has the form of a source's sender.
+func IsSender(name string) bool { return strings.HasPrefix(name, senderPrefix) }
+
+// HasSent reports whether an item is the mail of a source. A message from an agent that only has such a name has
+// another key, or none (SRC-2.3).
+func HasSent(item inbox.Item) bool {
+	if item.Key == nil || !IsSender(*item.Key) {
+		return false
+	}
+	message, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
+	return isMessage && message.From == *item.Key
+}
+
+// File is one version of sources.yml. Its zero value stands for a missing file.
+type File struct {
+	Path   string
+	Digest string // changes with the text; empty if the file cannot be read
+	// Parse returns the entries in their order, or why the file cannot be used. Hooks avoid it, because it is slow.
+	Parse func() ([]Source, error)
+}
+
+// IsMissing reports whether there is no file, and so no source.
+func (f File) IsMissing() bool { return f.Parse == nil }

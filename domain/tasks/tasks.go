@@ -1,0 +1,135 @@
+// Package tasks has the rules of tundish work --file. [Parse] finds the tasks in a file, [Compare] decides what its
+// queue lacks or no longer needs, and [Owner] ties a queue to one file and one project.
+//
+// No guide shows this package, so any release may change it.
+package tasks
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Mark says whether a file asks for a task.
+type Mark uint8
+
+// The values of Mark.
+const (
+	Open    Mark = iota // an empty checkbox, or a line of a plain file
+	Ticked              // [x]
+	Unknown             // another mark, such as [-]
+)
+
+// Task is an outermost checkbox of a checklist, a heading with the checkboxes below it, or a line of a plain file.
+type Task struct {
+	Mark    Mark
+	Title   string // its first line, without the checkbox
+	Details string // the lines that belong to it
+	Section string // the headings and plain bullets above it
+	Number  string // with which a checklist's title begins, as in "2. Checkpoint"; Key leaves it out
+	Key     Key
+}
+
+// List is what a file contains.
+type List struct {
+	Tasks       []Task
+	IsChecklist bool
+	// IsBySections says that the tasks are headings. HasTaskHeadings says that they are not, but probably should be.
+	IsBySections, HasTaskHeadings bool
+	// StrayBoxes has the line number of each empty checkbox that will not run, although it is not an example in a comment or
+	// a fenced code block.
+	StrayBoxes []int
+	// SkippedHeadings has those that are not tasks and contain none, if the tasks are headings. The most doubtful comes first.
+	SkippedHeadings []string
+	// LooksStructured says that the lines of a plain file seem to be parts of one document.
+	LooksStructured bool
+}
+
+// Count returns how many tasks have a mark.
+func (l List) Count(mark Mark) (count int) {
+	for _, task := range l.Tasks {
+		if task.Mark == mark {
+			count++
+		}
+	}
+	return count
+}
+
+// JobText returns what the program reads for a task. path leads from the program's folder to the file (TASK-1.3).
+func (l List) JobText(task Task, path string) string {
+	if !l.IsChecklist {
+		return task.Title
+	}
+	origin := "This task is from the checklist in " + path
+	if task.Section != "" {
+		origin += ", under: " + task.Section
+	}
+	return strings.TrimSpace(task.Title+"\n"+task.Details) + "\n\n" + origin + "\n" +
+		"That file may have instructions that apply to it. Do only this task, and leave the file's other tasks alone."
+}
+
+// NumberOfJob returns the Number of the task whose job has a payload. Only the job of a checklist has several lines.
+func NumberOfJob(payload []byte) string {
+	var text string
+	mayHaveNumber := len(payload) > 1 && isDigit(payload[1])
+	if !mayHaveNumber || json.Unmarshal(payload, &text) != nil {
+		return ""
+	}
+	title, _, isOfChecklist := strings.Cut(text, "\n")
+	if !isOfChecklist {
+		return ""
+	}
+	return numberOf(title)
+}
+
+// Key is how a job remembers its task. It is stored as the item's key, so that it stays with the job in exports.
+type Key struct {
+	Title, Section, Details string // digests, which ignore white space; empty for an empty text
+	Occurrence              int    // how many earlier tasks of the file had the same title
+	IsSection               bool   // the task is a heading
+}
+
+const (
+	taskKind    = "task"
+	sectionKind = "section"
+	digestBytes = 8
+)
+
+func (k Key) String() string {
+	kind := taskKind
+	if k.IsSection {
+		kind = sectionKind
+	}
+	return fmt.Sprintf("%s/%s/%s/%s/%d", kind, k.Title, k.Section, k.Details, k.Occurrence)
+}
+
+// KeyOf decodes an item's key, which may be nil. isTask is false unless the item has come from a file.
+func KeyOf(itemKey *string) (_ Key, isTask bool) {
+	if itemKey == nil {
+		return Key{}, false
+	}
+	kind, rest, _ := strings.Cut(*itemKey, "/")
+	if kind != taskKind && kind != sectionKind {
+		return Key{}, false
+	}
+
+	parts := strings.Split(rest, "/")
+	if len(parts) != 4 || len(parts[0]) != hex.EncodedLen(digestBytes) {
+		return Key{}, false
+	}
+	occurrence, err := strconv.Atoi(parts[3])
+	return Key{Title: parts[0], Section: parts[1], Details: parts[2], Occurrence: occurrence, IsSection: kind == sectionKind}, err == nil
+}
+
+func digestOfWords(text string) string { return digest(strings.Join(strings.Fields(text), " ")) }
+
+func digest(text string) string {
+	if text == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:digestBytes])
+}
