@@ -17,7 +17,7 @@ func TestARemarkIsNewUntilItAndItsEditsAreReported(t *testing.T) {
 
 func TestALineCommentWakesOnceItIsVisibleAndHasAnAuthor(t *testing.T) {
 	row := table.Of(t, Remark{ID: "l", Author: "ann", Member: true, Body: "Why?"}, func(r Remark) bool {
-		mail := Next(State{Since: 1}, Look{Pulls: []Pull{{LineComments: []Remark{r}}}}, nil).Mail
+		mail := Next(State{Since: 1}, Look{Pulls: []Pull{{LineComments: []Remark{r}}}}).Mail
 		return len(mail) == 1 && mail[0].Wake
 	})
 	row("without a review", true, nil)
@@ -56,7 +56,7 @@ func TestOnlyVisibleEditsOfTrustedAppsAreFollowed(t *testing.T) {
 		var change Change
 		edits := map[string]debounced{"c": {Told: "placeholder"}}
 		for _, second := range []int64{100, 100 + editDebounceSeconds} {
-			edits = change.updateEdits(edits, Look{Time: second}, Pull{Comments: []Remark{r}}, []string{"app[bot]"})
+			edits = change.updateEdits(edits, Look{Trust: []string{"app[bot]"}, Time: second}, Pull{Comments: []Remark{r}})
 		}
 		return counts{len(edits), len(change.Mail)}
 	})

@@ -23,7 +23,7 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if p.kind == "review" {
 		verb = cmp.Or(p.Verdict, "reviewed")
 	}
-	atCommit := reviewedCommit(p.Details.Commit, pull)
+	atCommit := reviewedCommit(p.Commit, pull)
 	text := fmt.Sprintf("%s %s %s (%s)%s. %s",
 		p.shownAuthor(), verb, look.pullName(pull), quote.Name(look.Branch), atCommit, quote.Address(p.URL))
 	if !trusted {

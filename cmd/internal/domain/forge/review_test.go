@@ -38,7 +38,7 @@ func reviewMail(body string, findings ...string) string {
 	for i, text := range findings {
 		p.LineComments = append(p.LineComments, Remark{ID: fmt.Sprint(i), Author: "app[bot]", Review: "r", Place: fmt.Sprint("src/shop/cart.go:", i), Body: text})
 	}
-	return Next(State{Since: 1}, Look{Pulls: []Pull{p}}, []string{"app[bot]"}).Mail[0].Text
+	return Next(State{Since: 1}, Look{Pulls: []Pull{p}, Trust: []string{"app[bot]"}}).Mail[0].Text
 }
 
 // Rules: WATCH-8.4

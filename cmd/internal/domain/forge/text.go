@@ -36,7 +36,7 @@ func (l Look) room(text string) int { return maxText - len(l.Repo+": ") - len(te
 func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", quote.Name(l.Branch), l.Head) }
 
 // pullName returns words such as "pull request #7".
-func (l Look) pullName(p Pull) string { return l.Details.Forge.Forge().PullName(p.Number) }
+func (l Look) pullName(p Pull) string { return l.Forge.Forge().PullName(p.Number) }
 
 // pullMail returns a mail that says what has happened to a pull request. All kinds but "closed"
 // wake a session, unless the pull request is somebody else's.
@@ -56,7 +56,7 @@ func (l Look) queueMail(p Pull) Mail {
 	}
 	var red []redCheck
 	for _, check := range p.QueueChecks() {
-		if check.Result == Red && !l.drops(check) {
+		if check.Result == Red && !check.Unprompted {
 			red = append(red, redCheck{Check: check})
 		}
 	}

@@ -40,7 +40,7 @@ me/app: eve commented on pull request #7 (fix). URL (not quoted: the author is n
 me/app: pull request #7 (fix) was merged into main. URL
 `
 	got := ""
-	for _, m := range Next(State{Since: 1}, look, nil).Mail {
+	for _, m := range Next(State{Since: 1}, look).Mail {
 		got += m.Text + "\n"
 	}
 	if got != want {
@@ -63,7 +63,7 @@ func TestLongTextsKeepWhatMatters(t *testing.T) {
 			p.LineComments = append(p.LineComments, Remark{ID: id, Author: "ann", Review: "r", Place: id, Body: some(900)})
 		}
 		look.Pulls = []Pull{p}
-		mail, last := Next(State{Since: 1}, look, nil).Mail, fmt.Sprint("<", n-1, ">")
+		mail, last := Next(State{Since: 1}, look).Mail, fmt.Sprint("<", n-1, ">")
 		for i, c := range []struct {
 			whole  int // up to so many are all named
 			ending string
@@ -97,7 +97,7 @@ func TestEqualCausesAreQuotedOnce(t *testing.T) {
 			look.Checks = append(look.Checks, Check{Key: job, Name: job, Step: "Test", Result: Red, Cause: func(int) string { return text }})
 		}
 		var got []string
-		for line := range strings.Lines(Next(State{}, look, nil).Mail[0].Text) {
+		for line := range strings.Lines(Next(State{}, look).Mail[0].Text) {
 			if names, _, found := strings.Cut(line, " failed in the step"); found {
 				got = append(got, names)
 			}
@@ -115,7 +115,7 @@ func TestDifferentCausesShareAMail(t *testing.T) {
 		cause := func(limit int) string { return strings.Repeat(job, limit-4) + "END" + job }
 		look.Checks = append(look.Checks, Check{Key: job, Name: job, Result: Red, Cause: cause})
 	}
-	if text := Next(State{}, look, nil).Mail[0].Text; strings.Count(text, "END") != 3 || len(text) < 2900 || len(text) > 3000 {
+	if text := Next(State{}, look).Mail[0].Text; strings.Count(text, "END") != 3 || len(text) < 2900 || len(text) > 3000 {
 		t.Errorf("%d bytes: %s", len(text), text)
 	}
 }

@@ -1,18 +1,13 @@
 package verdict
 
 import (
-	"io"
 	"strings"
 	"testing"
 )
 
 // Rules: WATCH-5.8
 func TestUnreadChecksAreNoPass(t *testing.T) {
-	var d Details
-	if d.Miss(OfChecks, nil) || d.FirstGap() != nil || !d.Miss(OfPulls, io.EOF) || d.Lacks(OfChecks) || d.FirstGap() == nil {
-		t.Errorf("the gaps are %v", d.Gaps)
-	}
-	v := Of(Facts{Checks: []Check{{Name: "lint", Outcome: Succeeded}}, Unread: d.Lacks(OfChecks, OfPulls)})
+	v := Of(Facts{Checks: []Check{{Name: "lint", Outcome: Succeeded}}, Unread: true})
 	if v.State != Incomplete || v.LooksClean() || v.IsFinished() || v.Caveat() != "partly unknown" || !strings.Contains(v.Text("here"), "is unknown") {
 		t.Errorf("the verdict is %+v: %s", v, v.Text("here"))
 	}

@@ -4,7 +4,7 @@ package verdict
 // request also leaves the queue, just before it shows as merged.
 const RemovalSeconds = 25
 
-// Pull holds what a forge says about an open pull request, beyond the fields of forge.Pull. An adapter
+// Pull holds what the merge of an open pull request depends on, apart from checks and conflicts. An adapter
 // fills in what it can see, and decides nothing. It is stored as JSON, so it holds no command and no
 // advice: a sandboxed program could forge those (WATCH-11). Its texts are not escaped.
 type Pull struct {

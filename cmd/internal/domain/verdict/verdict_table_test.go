@@ -100,19 +100,6 @@ func TestADescriptionShowsWhetherACheckWaitsForAPerson(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-9.4
-func TestAFailureIsComparedByItsEvidenceOrElseByItsCause(t *testing.T) {
-	row := table.Of(t, CheckDetails{}, func(d CheckDetails) string {
-		if read := d.EvidenceOr(func(int) string { return "cause" }); read != nil {
-			return read(100)
-		}
-		return "nothing"
-	})
-	row("no details", "cause", nil)
-	row("a log", "log", func(d *CheckDetails) { d.Evidence = func(int) string { return "log" } })
-	row("a description", "nothing", func(d *CheckDetails) { d.CauseIsDescription = true })
-}
-
 // Rules: WATCH-5.8
 func TestUnreadChecksAreNeitherFinishedNorClean(t *testing.T) {
 	if v := (Verdict{State: Incomplete, Succeeded: []string{"test"}, Unread: true}); v.IsFinished() || v.LooksClean() {
