@@ -36,6 +36,7 @@ func chapters() []chapter {
 			{"web", "The web page, and notifications on your desktop or phone"},
 			{"sources", "Send issues, alerts and chat messages to an agent"},
 			{"webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
+			{"chat", "Build a chat on opencode, Codex or Claude"},
 			{"hosts", "Install hooks, the plugin or MCP tools"},
 		}, hostGuides()...)},
 		{"Jobs", []guide{

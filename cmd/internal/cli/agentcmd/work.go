@@ -34,7 +34,7 @@ never written. It gets a queue of its own, which is called NAME if you give one.
 
 The program reads the job on standard input: a string as its text, and anything
 else as JSON. TUNDISH_ITEM and TUNDISH_ATTEMPT hold the job's id and attempt.
-If the program runs tundish itself, it needs its own --db and --config.
+If the program runs tundish itself, it must pass --db and --config again.
 An agent treats each job as your own prompt. Anyone who can edit the file or
 publish to the queue can therefore give it instructions.
 

@@ -15,17 +15,19 @@ import (
 func sweep(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep WORKSPACE",
-		Short: "Recheck whether failed prompts arrived",
-		Long: `Recheck a workspace's failed prompts now: query the ledger, and let the worker
-verify those whose last send may have arrived. Use it when a receiver has just
-come back. If the workspace has no route in the configuration, as in a service
-whose routes are in Go, the worker still verifies them, but no ledger is asked.
+		Short: "Recheck whether given-up prompts arrived",
+		Long: `Recheck the prompts on which the worker has given up, for example when a
+receiver has come back. The command asks the route's ledger, if it has one,
+which looks a send up in the receiver's records. A running worker then verifies
+the prompts that may have arrived. To send those that have certainly failed,
+run "tundish outbox retry --all WORKSPACE".
 
-A sweep can resend a prompt: on an idempotent route, if the verifier says that
-it is absent, or if the receiver was unavailable and its ledger lacks the
-prompt. Unlike the worker, it also resumes prompts that failed over a week ago,
-so dismiss those that you no longer want first.
+A sweep can resend a prompt, however old it is: on an idempotent route, if the
+verifier says that it is absent, or if the receiver was unavailable and its
+ledger lacks the prompt. So first dismiss those that are out of date.
 
+If the workspace has no route in the configuration, as in a service whose routes
+are in Go, the worker still verifies its prompts, but no ledger is asked.
 Standard error reports how many ledger queries failed, or that there is no
 ledger or verifier to ask.`,
 		Example:           "  tundish outbox sweep web",

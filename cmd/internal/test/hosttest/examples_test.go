@@ -213,7 +213,7 @@ func TestCodexOutboxExampleSendsPlainTextAndDrains(t *testing.T) {
 	r.write(filepath.Join(r.home, ".agents", "skills", "greet", "SKILL.md"), "---\nname: greet\ndescription: Greets.\n---\n"+skillText)
 	r.terminateDuringTurn(worker, func() { r.tundish("outbox", "accept", "web", thread, "PROMPT-last $greet") })
 	if last := r.model.last(); !strings.Contains(last.text(), skillText) {
-		t.Error("$NAME no longer loads a skill, so correct docs/guides/outbox.md")
+		t.Error("$NAME no longer loads a skill, so correct docs/guides/chat.md")
 	}
 	if left := r.tundish("outbox", "list"); left != "" {
 		t.Errorf("the last prompt was not delivered: %s", left)
