@@ -20,7 +20,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// healingBound is the time that "Background processes" in the guide to waking states.
+// healingBound is the time that "Limits" in the guide to waking states.
 const healingBound = 3 * time.Minute
 
 // fault is something that goes wrong in the night.
