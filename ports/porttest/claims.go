@@ -170,7 +170,7 @@ func testShown(t *testing.T, f Factory) {
 		same(t, "shown to an absent binding", one(r.CountShown("s", "absent")), 0)
 		same(t, "which", one(r.ShownTo("s", "w", math.MaxInt64)), []int64{1, 2, 3, 4})
 		same(t, "up to one", one(r.ShownTo("s", "w", 3)), []int64{1, 2, 3})
-		same(t, "up to none", one(r.ShownTo("s", "w", 0)), nil)
+		same(t, "ShownTo through the id 0", one(r.ShownTo("s", "w", 0)), nil)
 		same(t, "which to another", one(r.ShownTo("s", "v", 99)), []int64{1})
 		same(t, "which in another", one(r.ShownTo("t", "w", 99)), nil)
 		same(t, "claimed", one(r.Claimed("s", 0, 0)), nil)

@@ -163,7 +163,7 @@ func testBigPayload(t *testing.T, f Factory) {
 	})
 	s.reopen()
 	s.view(func(r storage.Reader) {
-		same(t, "big item", found(r.Item(big.ID)), &big)
+		same(t, "Item after the caller has cleared the payload that it gave to Insert", found(r.Item(big.ID)), &big)
 		same(t, "scanned", all(r, storage.Scan{Queue: "q"}), []inbox.Item{big})
 	})
 }

@@ -2,6 +2,7 @@ package porttest
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -173,9 +174,18 @@ func same[T any](t *testing.T, what string, got, want T) {
 	if reflect.DeepEqual(got, want) {
 		return // cmp would be slow for the usual case
 	}
-	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), summarizeLongBytes()); diff != "" {
 		t.Errorf("%s (-want +got):\n%s", what, diff)
 	}
+}
+
+// summarizeLongBytes compares long data by its hash. The diff of a mebibyte would take minutes, and fill 100,000 lines.
+func summarizeLongBytes() cmp.Option {
+	const longest = 1024
+	return cmp.FilterValues(func(a, b []byte) bool { return max(len(a), len(b)) > longest },
+		cmp.Transformer("Summary", func(data []byte) string {
+			return fmt.Sprintf("%d bytes, beginning with %.16q, SHA-256 %x", len(data), data, sha256.Sum256(data))
+		}))
 }
 
 // cause is the cause of a cancelled context, which errors must wrap.

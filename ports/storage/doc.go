@@ -76,7 +76,8 @@
 //	State          Name
 //
 // A store also keeps the three sequences of [inbox.Last], and the time of each subscriber's last delivery. Check
-// reports each subscription whose field Broken is set, and any damage that your database can find.
+// reports each subscription whose field Broken is set, and any damage that your database can find. A store sets Broken
+// when it cannot parse the rules that it has stored: see [inbox.RulesFor]. On maps, that never happens.
 //
 // On maps, let Update change a copy and publish it at the commit, so that View needs no lock. For the write lock,
 // use a channel, because the wait must end with the context. That holds for bbolt too, whose own lock cannot be
@@ -104,6 +105,7 @@
 //
 // Slices have the order that the method's comment describes. If nothing is found, the result is empty, and there is
 // no error. A store shares no memory with its caller: it copies the payloads, keys and data that it keeps or returns.
+// Acks, LeasesOn and ShownOn may get unknown or repeated ids, which add nothing to the result.
 //
 // Errors are *[domain.Error] values with a fitting code, such as Busy, Full, ReadOnly or Corrupt. If a context has
 // ended, the code is Deadline, and Err is its [context.Cause]. A call that breaks a condition of its comment fails
@@ -116,5 +118,14 @@
 // anything else in [Capabilities], override the method Capabilities and set that field. A method Backup or Clock on
 // the wrapper is never called.
 //
-// The example Timing, in example_timing_test.go, times each transaction of the inbox and the outbox on any store.
+// This times the writes of the inbox. Override View in the same way for its reads.
+//
+//	type timed struct{ storage.Store }
+//
+//	func (s timed) Update(ctx context.Context, fn func(storage.Writer) error) error {
+//		defer func(began time.Time) { log.Print(time.Since(began)) }(time.Now())
+//		return s.Store.Update(ctx, fn)
+//	}
+//
+// The example Timing, in example_timing_test.go, covers the outbox too.
 package storage

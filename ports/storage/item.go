@@ -21,13 +21,14 @@ type ItemReader interface {
 	// returns. Yield may call other methods of the same reader and may keep the item.
 	Scan(scan Scan, yield func(inbox.Item) (bool, error)) error
 	// Older returns the ids of a queue's items that were created before the given time. It selects
-	// the oldest of these items, at most limit, and returns their ids in ascending order.
+	// the first limit of them by CreatedAt, then id, and returns their ids in ascending order. The
+	// caller passes a positive limit.
 	Older(queue string, before int64, limit int) ([]int64, error)
 	// FirstSince returns the lowest id of a queue's items that were created at a time
 	// or later, or 0.
 	FirstSince(queue string, since int64) (int64, error)
-	// Expired returns the ids of a queue's items that expire at or before the given time. It
-	// selects the items that expire first, at most limit, and returns their ids in ascending order.
+	// Expired returns the ids of a queue's items that expire at or before the given time: see
+	// [inbox.Item.Expired]. It selects them as Older does, but by ExpiresAt, then id.
 	Expired(queue string, at int64, limit int) ([]int64, error)
 	// Expiries returns when the given items expire. Items that never expire are left
 	// out.
@@ -45,11 +46,12 @@ type ItemWriter interface {
 	// is faster than several calls of Insert.
 	InsertAll(items []inbox.Item) ([]int64, error)
 	// Remove deletes items of a queue with their acks, leases and shown marks. It
-	// ignores ids that do not exist.
+	// ignores ids that do not exist, or belong to another queue.
 	Remove(queue string, ids []int64) error
 }
 
-// QueueCounter counts items. Its methods must be as fast for a long queue as for a short one.
+// QueueCounter counts items. Its methods are called often, so they should be as fast for a long queue as for a
+// short one.
 type QueueCounter interface {
 	// Queues returns the queues that have items, in bytewise order.
 	Queues() ([]inbox.QueueCount, error)

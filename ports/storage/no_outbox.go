@@ -15,6 +15,7 @@ var ErrNoOutbox error = &domain.Error{
 
 // NoOutbox is the [Outbox] of a store that keeps no prompts. Embed it, and implement the other four methods of
 // [Store]. Its reads find nothing, and its writes return [ErrNoOutbox]. All of the inbox works on such a store.
+// Creating an outbox service on it succeeds, and accepting a prompt fails.
 type NoOutbox struct{}
 
 // Capabilities returns the zero value. Override it if your store has any.

@@ -13,7 +13,7 @@ type SurveyReader interface {
 	LastDeliveries() (map[string]int64, error)
 	// Claims returns a summary for each subscription that has acks or leases, by its name.
 	Claims() (map[string]Claims, error)
-	// Backlogs returns the backlog after each of the positions, in the same order. It must be as
+	// Backlogs returns the backlog after each of the positions, in the same order. It should be as
 	// fast for a long queue as for a short one, provided that items with higher ids were created
 	// later.
 	Backlogs(positions []QueuePosition) ([]Backlog, error)
