@@ -17,10 +17,8 @@ import (
 )
 
 const (
-	queue     = "jobs"
-	timedJobs = 101
-
-	// Pauses of random length spread the replicas' polls and the publishes over the interval between two polls.
+	queue        = "jobs"
+	timedJobs    = 101
 	longestPause = 400 * time.Millisecond
 )
 
@@ -68,12 +66,12 @@ func medianDelay(ctx context.Context, database string, replicas int) (_ time.Dur
 	starts := make(chan time.Time, timedJobs)
 	for range replicas {
 		running.Go(func() { stop(work(ctx, database, starts)) })
-		time.Sleep(rand.N(longestPause))
+		time.Sleep(rand.N(longestPause)) // so that the replicas poll at different moments
 	}
 
 	var delays []time.Duration
 	for range timedJobs {
-		time.Sleep(rand.N(longestPause))
+		time.Sleep(rand.N(longestPause)) // so that a job comes at any moment between two polls
 		published := time.Now()
 		if _, err := publisher.Publish(ctx, tundish.Message{Queue: queue, Payload: []byte(`{"order":42}`)}); err != nil {
 			return 0, err
