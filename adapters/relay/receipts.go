@@ -14,7 +14,7 @@ import (
 func newToken(now int64) string { return inbox.RowToken(now, rand.Text()) }
 
 // receipts returns this database's receipts. One is named after the database's identity. Its copy is
-// named after the path, because release 0.5.0 looks for it there.
+// named after the path, for a process that has not registered yet. Release 0.5.0 wrote only that one.
 func (r *Relay) receipts(ctx context.Context) (receipts []inbox.State, _ error) {
 	names := []string{fmt.Sprintf("%s%.8x", statePrefix, sha256.Sum256([]byte(r.path)))}
 	if id := r.self.Load().databaseID; id != "" {

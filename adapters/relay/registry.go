@@ -176,8 +176,8 @@ func (r *Relay) giveUpName(ctx context.Context, self *standing) error {
 	renamed := *self
 	renamed.name = uniqueName(self.Identity)
 	if r.self.CompareAndSwap(self, &renamed) {
-		r.log().WarnContext(ctx, "tundish: another inbox has this one's name in Options.AppDB, so this one takes a new name; "+
-			"restart its programs that still have tundish 0.5.0, because their messages go to the other inbox", "old", self.name, "new", renamed.name)
+		r.log().WarnContext(ctx, "tundish: another inbox has this one's name in Options.AppDB, so this one takes a new name",
+			"old", self.name, "new", renamed.name)
 	}
 	return nil
 }
