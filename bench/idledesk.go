@@ -51,8 +51,8 @@ func (d *idleDesk) install(ctx context.Context) error {
 	return err
 }
 
-// grow opens sessions until there are so many, and lets each push its branch. It changes no setting
-// of git and starts the waiters last, or those of 1d0d1505 would make the hooks run out of time.
+// grow opens sessions until there are so many, and lets each push its branch. It starts the waiters last, so that they
+// do not slow the hooks.
 func (d *idleDesk) grow(ctx context.Context, size int) error {
 	const exchange = `{"type":"user","message":{"role":"user","content":"%s"}}
 {"type":"assistant","message":{"role":"assistant","model":"m","content":[{"type":"text","text":"Done."}]}}

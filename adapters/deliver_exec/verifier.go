@@ -58,7 +58,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 		}
 		return outbox.VerdictInconclusive, fmt.Errorf("%s finds no proof", v.command.name())
 	}
-	// The wording stays as released, because it is stored as the prompt's last error.
+	// This text is stored as the prompt's last error.
 	return outbox.VerdictInconclusive, fmt.Errorf("%s printed %q, which is no verdict", v.command.name(), answer)
 }
 

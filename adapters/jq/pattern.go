@@ -47,7 +47,7 @@ func compilePattern(text, flags string) (*pattern, error) {
 		if bad, ok := errors.AsType[*syntax.Error](err); ok {
 			reason = string(bad.Code) + " `" + bad.Expr + "`"
 		}
-		// The wording stays as released: it is stored as a last error, and a filter can catch and compare it.
+		// Keep this wording, because a stored filter can catch the error and compare it.
 		return nil, fmt.Errorf("%s is no regular expression: %s", gojq.Preview(text), reason)
 	}
 	size := patternSize(tree)

@@ -17,10 +17,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
-// An inbox has an identity, and a name by which rows address it (LIB-8.5). Release 0.5.0 knows only the
-// name. It has named inboxes by their first paths, which repeat in containers. Such an inbox keeps its
-// name, so that both versions move each other's rows, unless another inbox turns out to have it too.
-// Every other inbox has its id in its name.
+// An inbox has an identity, and a name by which rows address it (LIB-8.5). Release 0.5.0 has named inboxes by their
+// first paths, which repeat in containers. Such an inbox keeps its name, because the application's stored rows have it,
+// unless another inbox turns out to have it too. Every other inbox has its id in its name.
 const (
 	statePrefix   = "tundish-relay/"
 	nameState     = statePrefix + "inbox"

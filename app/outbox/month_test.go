@@ -149,7 +149,6 @@ func (route monthRoute) maxSendsOf(text string) int {
 }
 
 // fateOf returns how often a prompt must have arrived after an outage, and whether it is still in the outbox.
-// Release 0.11.0 has the same results.
 func (route monthRoute) fateOf(text string) (arrivals int, isLeft bool) {
 	canResolve := route.isIdempotent || route.hasVerifier
 	switch {

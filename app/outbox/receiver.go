@@ -13,7 +13,7 @@ import (
 // receiverRecord returns the record that remembers to which receiver an entry's last send went.
 //
 // It is stored as a second dedupe record of the entry, under a client message id that no client can
-// use. So earlier releases never read it, but do delete it with the entry (decision 33). It holds
+// use. So it needs no column, and is deleted with the entry (decision 33). It holds
 // only a hash of the receiver, whose address may contain a secret. Its AcceptedAt is long past, so
 // that it expires as soon as the entry is gone.
 func receiverRecord(e Entry, receiver string) outbox.Dedupe {
@@ -25,8 +25,8 @@ func receiverRecord(e Entry, receiver string) outbox.Dedupe {
 }
 
 // receiverChanged reports whether the route's receiver has changed since the entry's last send,
-// while the outcome of that send is still unresolved. It returns false if an earlier release made
-// the send, because there is then no receiverRecord for that attempt (OUT-16.12).
+// while the outcome of that send is still unresolved. It returns false if that attempt has no receiverRecord, as in an
+// entry that a release before 1d0d1505 has stored (OUT-16.12).
 func receiverChanged(w storage.LaneReader, route Route, e Entry) (bool, error) {
 	if route.Receiver == "" || e.Status == StatusPending {
 		return false, nil

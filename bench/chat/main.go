@@ -1,5 +1,5 @@
 // Command chat is one replica of a chat service, which bench measures and a test disturbs. It uses only the
-// released API, so it also builds against earlier commits.
+// documented API, so it also builds against the last release.
 //
 // Its arguments are a database, a file to which it appends events, and words: slow for sends that never end,
 // later for sends that ask for a retry, and faults for short leases, strict order and impatient clients. Each line

@@ -1,5 +1,5 @@
 // Command prompts takes one figure of the outbox on a new database, and prints it. It uses only
-// what earlier releases have too, so that bench/prompts.go can build it against them.
+// what the last release has too, so that bench/prompts.go can build it against that.
 //
 // Its arguments are the name of the figure and the path of the database.
 package main

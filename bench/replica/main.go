@@ -1,5 +1,5 @@
 // Command replica is one process of the fleet that bench measures, and that a test disturbs. It uses
-// only the released API, so it also builds against earlier commits. bench/river has its twin.
+// only the documented API, so it also builds against the last release. bench/river has its twin.
 //
 // Its arguments are an address, what it does, the number of its first job, and for how many
 // milliseconds it publishes, or with "fill" how many jobs. It prints "ready", begins at the first byte

@@ -26,7 +26,7 @@ func checkReleased(t *testing.T, kind, never string, exists func(name string) bo
 	}
 	for _, line := range lines {
 		if !exists(line[1]) {
-			t.Errorf("%s was released, and is gone", line[0])
+			t.Errorf("the last release has %s, which is gone", line[0])
 		}
 	}
 	if exists(never) {

@@ -6,9 +6,9 @@ import (
 )
 
 // This file spells the command in the mail of the recipe jobs, the only recipe that names tundish.
-// Its template cannot do that: it is stored once for all machines, and earlier releases run it too.
+// Its template cannot do that: it is stored once for all machines.
 
-// recipeSentence is the part of the recipe's template that is the same in every release.
+// recipeSentence is the part of the recipe's template that every stored version of it has.
 const recipeSentence = `"\(.payload.job) failed with exit code \(.payload.exit). Log: tundish show \(.id)"`
 
 // WithProgram returns the text that a template has made of an item, with program at the start of the

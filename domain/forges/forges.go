@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Kind names a forge in the configuration and in stored states. The zero value means GitHub, because
-// earlier releases knew no other.
+// Kind names a forge in the configuration and in stored states. The zero value means GitHub, because the states that
+// earlier releases have stored name none.
 type Kind string
 
 // The kinds.

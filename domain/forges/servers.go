@@ -56,8 +56,8 @@ func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 	return name, f.Entry(name, scheme+"://"+strings.ToLower(authority)+"/"+path), ok
 }
 
-// Approval returns the form in which the user's approval of the servers is stored (WATCH-3.7). An entry that
-// release 0.3.0 understands has the value that it stored.
+// Approval returns the form in which the user's approval of the servers is stored (WATCH-3.7). An entry with only an
+// API has that as its value, as in the approvals that 0.3.0 has stored.
 func (listed Servers) Approval() map[string]string {
 	approval := map[string]string{}
 	for name, entry := range listed {

@@ -30,7 +30,8 @@ func FreedLease(subscription string, item, since int64) Lease {
 // IsWaiting reports whether a lease comes from [WaitingLease].
 func IsWaiting(l Lease) bool { return l.Until == NoEnd }
 
-// HasBegun reports whether a lease's job has ever been given out. That is so unless the lease comes from [WaitingLease] or [FreedLease].
+// HasBegun reports whether a lease's job has ever been given out. That is so unless the lease comes from [WaitingLease]
+// or [FreedLease].
 func HasBegun(l Lease) bool {
 	return !IsWaiting(l) && l != FreedLease(l.Subscription, l.Item, l.Granted)
 }
@@ -40,8 +41,8 @@ func NotWaiting() *LeaseExpiry {
 	return &LeaseExpiry{UntilAtMost: NoEnd - 1, GrantedAfter: NoEnd}
 }
 
-// FirstInLine returns the job behind which the others of a line wait: its lowest holder, or else its lowest job. The line
-// must be ascending and not empty.
+// FirstInLine returns the job behind which the others of a line wait: its lowest holder, or else its lowest job. The
+// line must be ascending and not empty.
 func FirstInLine(line []Lease) Lease {
 	for _, l := range line {
 		if !IsWaiting(l) {

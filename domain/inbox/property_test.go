@@ -58,8 +58,8 @@ func (m *machine) Check(t *rapid.T) {
 }
 
 // checkBooks: a position never goes back but by a move, a seek, a change of share
-// or a new binding, each of which begins a new book, and every item is delivered, filtered out, counted, skipped, acked,
-// claimed, or still ahead (PULL-1 to PULL-6, RET-2).
+// or a new binding, each of which begins a new book, and every item is delivered, filtered out, counted, skipped,
+// acked, claimed, or still ahead (PULL-1 to PULL-6, RET-2).
 func (m *machine) checkBooks(t *rapid.T, s *side) {
 	for reader, book := range s.books {
 		position := s.sub.Scan

@@ -36,7 +36,8 @@ type SlowItem struct {
 // SlowItemState returns the name of the state with a binding's record.
 func SlowItemState(b Binding) string { return SlowItemPrefix + b.Subscription + "/" + b.Subscriber }
 
-// ParseSlowItem reads the data of a state. A missing or damaged one gives the zero value, so that the item is simply tried.
+// ParseSlowItem reads the data of a state. A missing or damaged one gives the zero value, so that the item is simply
+// tried.
 func ParseSlowItem(data []byte) (r SlowItem) {
 	if json.Unmarshal(data, &r) != nil {
 		return SlowItem{}

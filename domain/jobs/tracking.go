@@ -36,7 +36,8 @@ func (s State) Word() string {
 	return strings.ReplaceAll(string(s), "_", " ")
 }
 
-// OfJob returns the word that the library has for the state (LIB-11.1). It has one word for all items that no worker will get.
+// OfJob returns the word that the library has for the state (LIB-11.1). It has one word for all items that no worker
+// will get.
 func (s State) OfJob() string {
 	switch s {
 	case Done, Dead, Running, Retrying, Waiting:
@@ -142,8 +143,8 @@ func (f Facts) ExpiresBeforeRetry() bool {
 	return f.Lease != nil && (state == Expired || state == Retrying && f.Item.Expired(f.Lease.Until))
 }
 
-// MaySupersede reports whether pulls under these rules may skip some of a number of unread items for newer ones, so that
-// the number is only a bound (VIEW-9.8).
+// MaySupersede reports whether pulls under these rules may skip some of a number of unread items for newer ones, so
+// that the number is only a bound (VIEW-9.8).
 func MaySupersede(rules inbox.Rules, unread int64) bool {
 	switch rules.Select {
 	case inbox.Latest:

@@ -4,8 +4,8 @@ package outbox
 // advances only after a send has certainly failed. After a transient failure, when the receiver was
 // unavailable, the same number is used again (OUT-13.1).
 //
-// Earlier releases also stored a transient failure in FailedNo. If Attempts is 0, FailedNo must
-// stem from such a transient failure, so that number is used again too.
+// In an entry that a release before 1d0d1505 has stored, FailedNo can also name a transient failure. If Attempts is 0,
+// FailedNo must stem from such a transient failure, so that number is used again too.
 func (e Entry) withNextAttemptNo() Entry {
 	switch {
 	case e.AttemptNo > e.FailedNo: // the last number is not used up
@@ -17,18 +17,14 @@ func (e Entry) withNextAttemptNo() Entry {
 	return e
 }
 
-// Earlier checks whether the receiver has accepted an earlier attempt to send the entry. Older
-// releases of tundish advanced the attempt number even while the receiver was unavailable, and the
-// receiver may have admitted any of those attempts (OUT-14.5). Earlier calls ask to query the
-// ledger about each such number. It makes no query if the counted failures explain all the numbers
-// used.
+// Earlier checks whether the receiver has accepted an earlier attempt to send the entry. In an entry that a release
+// before 1d0d1505 has stored, the attempt number has advanced even while the receiver was unavailable, and the receiver
+// may have admitted any of those attempts (OUT-14.5). Earlier calls ask to query the ledger about each such number. It
+// makes no query if the counted failures explain all the numbers used.
 //
 // It stops at the first answer that makes another send unsafe, and returns it with an outcome:
 // Delivered if the attempt was admitted, PriorPending if the receiver is still deciding, or
 // TransientOutcome if the query failed. If there is no such answer, the outcome is Definitive.
-//
-// Only the worker of package app/outbox needs this method. It stays exported because it was
-// released.
 func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
 	usedUp := max(e.FailedNo, e.AttemptNo-1)
 	failuresExplainAll := usedUp <= e.Attempts

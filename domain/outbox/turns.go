@@ -8,12 +8,12 @@ import (
 // ReasonInTurn is the Reason of a pending entry whose session was in a turn when a worker last asked. The
 // entry's NextAttemptAt is the time of that answer, so the entry stays due (OUT-23.3).
 //
-// The sentence is stored state, which every release compares byte for byte. Never reword it.
+// Stored entries have this sentence, and it is compared byte for byte. Never reword it.
 const ReasonInTurn = "the agent has not finished its turn"
 
 // longTurnNote is the LastError of a marked entry that has waited longTurnTime (OUT-23.7).
 //
-// The sentence is stored state, which every release compares byte for byte. Never reword it.
+// Stored entries have this sentence, and it is compared byte for byte. Never reword it.
 const longTurnNote = "the agent's turn has lasted at least an hour"
 
 // waitIDPrefix begins the client's message id of a WaitRecord. No client's id can contain a tab.
@@ -23,7 +23,8 @@ const waitIDPrefix = "\tturn "
 
 // waitDigestFormat is the digest of a WaitRecord, which names the send that came before the wait.
 //
-// It is stored state: with another format, workers of two releases would keep restarting each other's waits.
+// It is stored state: with another format, stored waits would begin again, and during a deploy the workers of the two
+// releases would keep restarting each other's.
 const waitDigestFormat = "after attempt %d"
 
 // longTurnTime is how long an entry waits for one turn to end before that needs the user.

@@ -6,7 +6,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PostgreSQL's function trim_queue_2 repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them together.
+// PostgreSQL's function trim_queue_2 repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them
+// together.
 const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for this long is spared
 	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for this long
@@ -86,7 +87,7 @@ type Spared struct {
 	Through int64 `json:"through"`
 	Count   int64 `json:"count"`
 	Since   int64 `json:"since"` // Unix seconds
-	// Renewal is nil if an earlier release has written the record. Such a record is discarded only
+	// Renewal is nil in a record that a release before 0.3.0 has stored. Such a record is discarded only
 	// after its full day.
 	Renewal *Renewal `json:"renewal,omitempty"`
 }

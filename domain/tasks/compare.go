@@ -76,7 +76,8 @@ const maxMatchings = 10
 func Compare(tasks []Task, jobs []Job) Plan {
 	var open, cancelled Plan
 	var jobOfTask, unmatched []Job
-	// A ticked task that has lost its job may match another. That is settled now, so that the next start changes nothing.
+	// A ticked task that has lost its job may match another. That is settled now, so that the next start changes
+	// nothing.
 	for range maxMatchings {
 		jobOfTask, unmatched = match(tasks, jobs)
 		isClosed := map[int64]bool{}

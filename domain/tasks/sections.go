@@ -105,8 +105,8 @@ func namesATask(heading string) bool {
 	return len(words) > 0 && words[0] == "Task" && (len(words) != 2 || !strings.EqualFold(words[1], "list"))
 }
 
-// withoutTicks empties the checkboxes of a section. So the steps that an agent has ticked are not an edit, which would send
-// an interrupted job to the end of the queue.
+// withoutTicks empties the checkboxes of a section. So the steps that an agent has ticked are not an edit, which would
+// send an interrupted job to the end of the queue.
 func withoutTicks(text string) string {
 	return strings.NewReplacer("[x]", "[ ]", "[X]", "[ ]").Replace(text)
 }

@@ -39,10 +39,11 @@ type List struct {
 	IsChecklist bool
 	// IsBySections says that the tasks are headings. HasTaskHeadings says that they are not, but probably should be.
 	IsBySections, HasTaskHeadings bool
-	// StrayBoxes has the line number of each empty checkbox that will not run, although it is not an example in a comment or
-	// a fenced code block.
+	// StrayBoxes has the line number of each empty checkbox that will not run, although it is not an example in a
+	// comment or a fenced code block.
 	StrayBoxes []int
-	// SkippedHeadings has those that are not tasks and contain none, if the tasks are headings. The most doubtful comes first.
+	// SkippedHeadings has those that are not tasks and contain none, if the tasks are headings. The most doubtful comes
+	// first.
 	SkippedHeadings []string
 	// LooksStructured says that the lines of a plain file seem to be parts of one document.
 	LooksStructured bool

@@ -25,8 +25,8 @@ type migration struct {
 	sql     string
 }
 
-// migrations returns all migrations, oldest first. Never change a released migration; add a new one
-// instead.
+// migrations returns all migrations, oldest first. Never change one, because existing databases have run it; add a new
+// one instead.
 func migrations() []migration {
 	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}, {schemaV5, inbox.SchemaV5}}
 }

@@ -162,7 +162,7 @@ func (b BranchStatus) finding(w waiting.Wait) Finding {
 	}
 	if w.Notifies {
 		reason, topic := w.Notice.Topic, string(w.Reason)
-		if w.Reason == waiting.Failed { // earlier releases have notified and recorded it under these words
+		if w.Reason == waiting.Failed { // the stored notifications and events have these words
 			reason, topic = "red", "red branch"
 		}
 		finding.Key, finding.Topic, finding.Once = reason+" "+BranchKey(b.Upstream)+" "+w.Notice.Occasion, topic, true

@@ -47,8 +47,7 @@ func methodError(err error) *jsonrpc.Error {
 	return &jsonrpc.Error{Code: codeRefused, Message: text, Data: json.RawMessage(domain.JSON(data))}
 }
 
-// codeName returns the value of errorData.Code for an error. These names are part of the released
-// interface.
+// codeName returns the value of errorData.Code for an error. Clients compare these names.
 func codeName(err error) string {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return "cancelled"

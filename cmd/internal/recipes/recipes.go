@@ -108,9 +108,8 @@ func (r Recipe) ForBranch(repository, branch string) Recipe {
 	return r
 }
 
-// ForServer returns the poller's recipe narrowed to the news of one server, such as github.com. The
-// pollers of earlier releases name no server in their items. Such an item is selected if its id is
-// greater than unnamedAfter.
+// ForServer returns the poller's recipe narrowed to the news of one server, such as github.com. The items that releases
+// before 0.3.0 have stored name no server. Such an item is selected if its id is greater than unnamedAfter.
 func (r Recipe) ForServer(server string, unnamedAfter int64) Recipe {
 	r.Filter = fmt.Sprintf("(%s) and (.payload.host == %s or .payload.host == null and .id > %d)", r.Filter, domain.JSON(server), unnamedAfter)
 	return r

@@ -20,7 +20,7 @@ func isSameConversation(s *Record) func(*Record) bool {
 }
 
 // leftConversations returns the conversations of a name that have saved mail, but that no open session shows. known has
-// records that may be among them. They are preferred, and only they lead to the mail of an earlier release.
+// records that may be among them. They are preferred, and only they lead to mail that 0.9.0 has saved.
 func (r *Registry) leftConversations(name string, open, known []*Record) (left []*Record) {
 	for _, s := range slices.Concat(known, r.Records.ConversationsWithSavedMail(name)) {
 		isLeft := s.Name == name && !slices.ContainsFunc(open, isSameConversation(s))
@@ -68,7 +68,7 @@ func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.Known
 		}
 	}
 
-	// A session that an earlier release has begun may still have that release's waiter.
+	// A session that was open before an upgrade may have mail in the files of 0.9.0.
 	if isNew := before.Key == ""; isNew && len(r.Records.SavedMail(s)) == 0 {
 		s.HasCurrentMailFiles = true
 	}

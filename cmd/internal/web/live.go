@@ -23,7 +23,7 @@ const (
 //
 //   - "changed" makes the tabs reload their content. It is sent once the snapshot is up to date.
 //   - "mail" carries the result of agendaJSON. It does not wait for the snapshot.
-//   - "alive" lets a page distinguish a quiet server from a frozen one.
+//   - "alive" lets a page distinguish a quiet server from a suspended one.
 func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // otherwise the server's read timeout would end the stream

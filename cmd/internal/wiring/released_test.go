@@ -32,7 +32,7 @@ func TestReleasedCommandsAndFlagsStillExist(t *testing.T) {
 	}
 	for name := range strings.SplitSeq(strings.TrimSpace(string(released)), "\n") {
 		if !slices.Contains(have, name) {
-			t.Errorf("%q was released, and is gone", name)
+			t.Errorf("the last release has %q, which is gone", name)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func CheckFileURI(path string) error {
 }
 
 // CheckDriverOptions returns an error if a path ends in options for an SQLite driver, as
-// inbox.db?_journal_mode=WAL does. Earlier releases took those as part of the name, so the name of
+// inbox.db?_journal_mode=WAL does. Releases before 0.4.0 have created files with such names, so the name of
 // an existing file is accepted (CFG-3).
 func CheckDriverOptions(path string) error {
 	file, query, _ := strings.Cut(path, "?")

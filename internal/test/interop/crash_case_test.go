@@ -13,7 +13,7 @@ type crashCase struct {
 	name     string
 	settings string
 	prepare  func(s *site, b binary) // makes what is there before
-	when     string                  // the time of the command; usually frozen
+	when     string                  // the time of the command; usually fixedTime
 	args     []string
 	stdin    string
 	stages   []string // inputs after which the command may be cut short; stdin comes last
@@ -52,7 +52,7 @@ func four(rules ...string) func(*site, binary) {
 	)
 }
 
-// old puts a database of the old program in place.
+// old puts a database of tundish 0.1.2 in place.
 func old(name string) func(*site, binary) {
 	return func(s *site, _ binary) {
 		text, err := os.ReadFile("testdata/old/" + name)
@@ -68,7 +68,7 @@ func old(name string) func(*site, binary) {
 func unfolded(s *site, b binary) {
 	four("--limit", "50")(s, b)
 	folding := tracer{root: s.dir, enter: func(c call) bool { return strings.HasPrefix(c.what(s.db), "pwrite64 of the database") }}
-	if code, err := folding.run(s.command(b, "--now", frozen, "publish", "q", asJSON(strings.Repeat("x", 50<<10)))); err != nil || code != -1 {
+	if code, err := folding.run(s.command(b, "--now", fixedTime, "publish", "q", asJSON(strings.Repeat("x", 50<<10)))); err != nil || code != -1 {
 		s.t.Fatalf("killing before the checkpoint: exit %d, %v", code, err)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// frozen is when every command of these tests runs, so that states can be compared.
-const frozen = "1170"
+// fixedTime is when every command of these tests runs, so that states can be compared.
+const fixedTime = "1170"
 
 // swiftSite is a site in memory where the machine has such a place: what survives
 // the death of a process does not depend on the disk, which would take most of the
@@ -30,16 +30,16 @@ func swiftSite(t *testing.T) *site {
 	return s
 }
 
-// now runs a command at the frozen time.
+// now runs a command at fixedTime.
 func (s *site) now(b binary, args ...string) result {
 	s.t.Helper()
-	return s.run(b, append([]string{"--now", frozen}, args...)...)
+	return s.run(b, append([]string{"--now", fixedTime}, args...)...)
 }
 
 // must is now for a command that has to succeed.
 func (s *site) must(b binary, stdin string, args ...string) string {
 	s.t.Helper()
-	cmd := s.command(b, append([]string{"--now", frozen}, args...)...)
+	cmd := s.command(b, append([]string{"--now", fixedTime}, args...)...)
 	cmd.Stdin = strings.NewReader(stdin)
 	return s.expect(cmd)
 }

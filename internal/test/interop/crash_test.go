@@ -90,7 +90,7 @@ func (k *crash) learn(turn int) {
 	}
 }
 
-func (k *crash) time() string { return cmp.Or(k.when, frozen) }
+func (k *crash) time() string { return cmp.Or(k.when, fixedTime) }
 
 // look tells what there is to see in a clone, and throws it away.
 func (k *crash) look(s *site, turn int) string {

@@ -20,7 +20,7 @@ func TestPullKilledAfterPrintingDeliversAgain(t *testing.T) {
 				s := swiftSite(t)
 				four(strings.Fields(rules)...)(s, b)
 				var printed bytes.Buffer
-				cmd := s.command(b, "--now", frozen, "pull", "s", "--as", "w")
+				cmd := s.command(b, "--now", fixedTime, "pull", "s", "--as", "w")
 				cmd.Stdout = &printed
 				written := false
 				kill := tracer{root: s.dir, enter: func(c call) bool {

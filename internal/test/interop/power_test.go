@@ -64,7 +64,7 @@ func powerSeries() []crashCase {
 	return all
 }
 
-// takeOverSeries begins with a database of the old program.
+// takeOverSeries begins with a database of tundish 0.1.2.
 func takeOverSeries() []crashCase {
 	rich := view{[]string{"ci", "jobs"}, [][2]string{{"read", "ann"}, {"work", "w1"}}}
 	return []crashCase{
@@ -78,7 +78,7 @@ func takeOverSeries() []crashCase {
 // and of what was not, nothing, or some of it in any order and in torn pieces. On
 // each of them a database must be found that is whole, in which everything is that
 // was answered before (PUB-2), and of which nothing is marked that was not printed
-// (PULL-12). What was taken over from the old program is not lost either (STO-6).
+// (PULL-12). What was taken over from tundish 0.1.2 is not lost either (STO-6).
 // Rules: PUB-2.1, STO-4.3, STO-6.1, STO-6.3
 func TestPowerCutsLoseNothingConfirmed(t *testing.T) {
 	short.Skip(t)

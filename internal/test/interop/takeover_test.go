@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// oldSite is a site with a copy of a database that the old program wrote.
+// oldSite is a site with a copy of a database that tundish 0.1.2 wrote.
 func oldSite(t *testing.T, name string) *site {
 	t.Helper()
 	s := newSite(t)
@@ -28,7 +28,7 @@ func oldSite(t *testing.T, name string) *site {
 	return s
 }
 
-// exchange is one command of a recording and what the old program answered.
+// exchange is one command of a recording and what tundish 0.1.2 answered.
 type exchange struct {
 	args []string
 	want string // standard output, and a line with the exit code
@@ -63,7 +63,7 @@ func sameWords(text string) string {
 // copyOfOld is where the old database is kept.
 func copyOfOld(s *site) string { return strings.TrimSuffix(s.db, ".db") + ".old-0.1.2.db" }
 
-// After the take-over, every command answers what the old program would
+// After the take-over, every command answers what tundish 0.1.2 would
 // have answered, on each build, and with the builds in turn.
 // Rules: STO-6.2
 func TestConvertedDatabaseAnswersLikeTheOldProgram(t *testing.T) {
@@ -164,7 +164,7 @@ func raceToTakeOver(t *testing.T, s *site, round int) {
 	}
 }
 
-// STO-6, PULL-16: queues and keys of the old program that ours refuses can be
+// STO-6, PULL-16: queues and keys of tundish 0.1.2 that ours refuses can be
 // read, and come out escaped; nothing more can be published under them.
 // Rules: STO-6.5, STO-6.6
 func TestOddOldQueuesAndKeysStayReadable(t *testing.T) {

@@ -7,8 +7,8 @@ const noEnd = "253402300799000"
 const firstOfRest = `(SELECT item_id FROM line WHERE subscription_id = old.subscription_id AND item_id <> old.item_id
     AND number = (SELECT number FROM line WHERE item_id = old.item_id AND subscription_id = old.subscription_id) ORDER BY waits, item_id LIMIT 1)`
 
-// SchemaV5 creates what order by key needs. Earlier releases refuse the database afterward, so only the rule's
-// first use runs it.
+// SchemaV5 creates what order by key needs. Each further table slows every command's start, so only the rule's first
+// use runs it.
 //
 // The table line indexes the leases of ordered subscriptions by key. The trigger leave_line repeats inbox.NextInLine. With
 // the index lease_parked, a search for dead letters passes over the waiting jobs.

@@ -10,8 +10,8 @@ import (
 )
 
 // createWorkerIndexes creates the indexes that let a worker skip entries that await verification or
-// have no route. The indexes are not part of any schema version. SQLite keeps them up to date even
-// when an earlier release of tundish writes, and all queries also work without them (decision 20).
+// have no route. The indexes are not part of any schema version. A database may lack them, and all queries also work
+// without them (decision 20).
 func createWorkerIndexes(t sqltx.Tx) error {
 	if err := t.AddIndex("outbox_entry_sending", "outbox_entry", "(status, accepted_ms) WHERE send_token <> ''"); err != nil {
 		return err

@@ -44,7 +44,7 @@ func newScene(t *testing.T, f Faulty) *scene {
 	return image{ledger: newLedger()}.open(t, f)
 }
 
-// oldImage is a database of the old program.
+// oldImage is a database of tundish 0.1.2.
 func oldImage(t *testing.T, f Faulty) image {
 	t.Helper()
 	opener := func(ctx context.Context, path string, opts sqlstore.Options) (*sqlstore.Store, error) {

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 )
 
-// upgrade012 is the first look at a database of the old program (STO-6).
+// upgrade012 is the first look at a database of tundish 0.1.2 (STO-6).
 func upgrade012() step {
 	return step{
 		name: "take over", first: true,

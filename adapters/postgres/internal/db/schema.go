@@ -30,12 +30,12 @@ CREATE TABLE token (id bigint PRIMARY KEY, lost boolean NOT NULL DEFAULT false);
 // connection. Such a plan may date from when the tables were empty, so sequential scans are
 // switched off.
 //
-// A client that has waited for the locks for more than half of writerIdleTimeout may have frozen
+// A client that has waited for the locks for more than half of writerIdleTimeout may have been suspended
 // meanwhile, and would then keep the locks. So the function shortens that client's idle timeout to
 // 250 ms, and returns suspect = 1. A client that is still running restores the timeout.
 //
-// Later versions must keep the arguments and the result columns, because older programs call the
-// function to find out that the schema is newer.
+// Later versions must keep the arguments and the result columns, because the last release calls the function during a
+// deploy, to find out that the schema is newer.
 const openingFunction = `
 CREATE FUNCTION opening(path text, idle integer, patience integer, shared text, locked text, OUT micros bigint, OUT suspect integer, OUT version bigint)
 LANGUAGE plpgsql AS $$

@@ -7,8 +7,9 @@ const noEnd = "253402300799"
 
 const asTrigger = "() RETURNS trigger LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off AS $$"
 
-// linesSchema migrates the schema to version 2, for order by key. Earlier releases refuse it afterward. So it is not
-// among the migrations, which any process runs, and only the rule's first use runs it. Never change it.
+// linesSchema migrates the schema to version 2, for order by key. Only the owner of the tables can run it. So it is not
+// among the migrations, which any process runs, and only the rule's first use runs it. Never change it, because
+// existing schemas have run it.
 //
 // The table line indexes the leases of ordered subscriptions by key. A column of lease would change the results of
 // running processes' statements, and adding it would wait for a backup. The table gets the owner and the grants of

@@ -3,7 +3,7 @@ package unversioned
 import "fmt"
 
 // An application may keep objects of its own in the inbox's schema, under names that a later release wants.
-// Earlier releases have left no label on theirs, so tundish recognizes its objects by their shape (PG-12.5).
+// The objects of tundish in existing schemas have no label, so it recognizes them by their shape (PG-12.5).
 
 // ClashRemedy is the advice for a name that the application has taken.
 const ClashRemedy = "rename the other object, or move the inbox to a schema of its own"

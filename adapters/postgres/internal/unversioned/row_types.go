@@ -12,7 +12,8 @@ const (
 )
 
 // hadRowType reports whether releases 0.8.0 to 0.13.0 created the object as a function that returns a table's row type.
-// Unlike other functions, these change under their names, because an earlier release would bring back one that it missed.
+// Unlike other functions, these change under their names, because during a deploy 0.13.0 would bring back one that it
+// missed.
 func (o object) hadRowType() bool {
 	return slices.Contains([]string{
 		"prefetch_leases" + ReadSuffix, "prefetch_acks" + ReadSuffix, "prefetch_items" + ReadSuffix,
@@ -34,8 +35,8 @@ func hasRowTypes(schema string) string {
 // replaceRowTypes returns a statement that creates those functions anew, since a result's type cannot be altered. They
 // keep their owners and grants, because other roles may be calling them.
 //
-// It does nothing while an object of [Renew] is missing, as when the application has taken its name. An earlier release
-// then runs its own Renew before it writes, which would fail on the new functions.
+// It does nothing while an object of [Renew] is missing, as when the application has taken its name. During a deploy,
+// 0.13.0 then runs its own Renew before it writes, which would fail on the new functions.
 func replaceRowTypes() string {
 	functions := only(objects(), object.hadRowType)
 	return `

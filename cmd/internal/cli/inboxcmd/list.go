@@ -152,8 +152,8 @@ func listQueues(ctx context.Context, env *cli.Env, in *app.Internal) error {
 	return nil
 }
 
-// selectsItems reports whether the flags name the items to list even without a queue. With --unacked,
-// earlier releases have listed the queues, and so that stays.
+// selectsItems reports whether the flags name the items to list even without a queue. With --unacked, the command lists
+// the queues, as the docs promise.
 func (f listFlags) selectsItems() bool { return f.parked || f.subscription != "" && !f.unacked }
 
 // noteIdleFlags names the flags that the list of queues ignores (SURE-1).

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// State says in a few words what a prompt is doing. The words of troubles are released, as values in JSON.
+// State says in a few words what a prompt is doing. The words of troubles are values in JSON, which scripts compare.
 type State string
 
 // These are the states of a prompt that has no trouble.

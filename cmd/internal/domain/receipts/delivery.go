@@ -33,7 +33,7 @@ type Content struct {
 	Subscriptions []string `json:"subscriptions,omitempty"` // only jobs and the mail of 0.10.0 have several
 	IsQuiet       bool     `json:"quiet,omitempty"`         // it must not wake an idle session
 
-	// These let the inbox make Items unread again. Earlier releases have not saved them.
+	// These let the inbox make Items unread again. Mail that a release up to 0.10.0 has saved lacks them.
 	Subscriber string       `json:"subscriber,omitempty"`
 	Through    int64        `json:"through,omitempty"` // the position after the pull
 	Counts     inbox.Counts `json:"counts,omitzero"`   // what its status line has reported

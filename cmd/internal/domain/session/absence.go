@@ -9,10 +9,9 @@ type FolderFacts struct {
 	InOtherContainer bool // the session ran in another PID namespace
 	HadOtherHostName bool // it ran on another machine, or this one has been renamed since
 
-	// MountThen is the mount point that the folder was on, or empty if an earlier release recorded
-	// the session. The other three fields describe the nearest ancestor folder that still exists:
-	// its mount point, whether it is within the user's home folder, and whether it contains
-	// anything.
+	// MountThen is the mount point that the folder was on, or empty in a record that a release before 0.3.0 has saved.
+	// The other three fields describe the nearest ancestor folder that still exists: its mount point, whether it is
+	// within the user's home folder, and whether it contains anything.
 	MountThen, MountNow string
 	InHome, HasEntries  bool
 

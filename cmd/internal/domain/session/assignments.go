@@ -88,7 +88,7 @@ func (a Assignment) Folder() string {
 }
 
 // LastPush returns the commit and the Unix second of the responsible session's last push of the
-// branch. The commit is empty if there was no push, or if an earlier release has recorded it.
+// branch. The commit is empty if there was no push, or if the stored push names none.
 func (a Assignment) LastPush() (commit string, at int64) {
 	if a.Session == nil {
 		return a.Closed.Commit, a.Closed.PushedAt

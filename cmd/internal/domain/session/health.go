@@ -23,8 +23,7 @@ type Instant struct {
 	Awake int64 `json:"awake"` // by a clock that stops while the machine sleeps; 0 if it is unknown
 }
 
-// Progress is what a background process has last recorded about itself. Its zero value stands for a
-// release before 0.4.0, which records nothing.
+// Progress is what a background process has last recorded about itself. Its zero value means that nothing is recorded.
 type Progress struct {
 	At    Instant `json:"at"`
 	Error string  `json:"error,omitempty"` // why its work keeps failing

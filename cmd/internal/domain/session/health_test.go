@@ -20,7 +20,7 @@ func TestOnlyTimeThatPassesOnBothClocksIsSilence(t *testing.T) {
 		"the clock is set back":  {last, Instant{10_000, 105}, false},
 		"stuck, and set back":    {last, Instant{10_000, 160}, true},
 		"another machine's beat": {last, Instant{50_005, 9_000}, false},
-		"an earlier release":     {Progress{}, Instant{80_000, 9_000}, false},
+		"nothing is recorded":    {Progress{}, Instant{80_000, 9_000}, false},
 		"a damaged file":         {Progress{At: Instant{Unix: 50_000}}, Instant{50_060, 5}, true},
 	} {
 		if got := (Health{PID: 7, Silence: c.last.SilenceAt(c.now)}).IsStuck(); got != c.want {

@@ -27,9 +27,9 @@ type Pushes struct {
 // Push is a branch that a session has pushed.
 type Push struct {
 	Upstream
-	Commit   string // empty in some pushes that an earlier release has recorded
+	Commit   string // empty in some pushes that an earlier release has stored
 	Evidence Evidence
-	LoggedAt int64 // Unix microseconds, by this machine's clock; 0 if an earlier release has recorded it
+	LoggedAt int64 // Unix microseconds, by this machine's clock; 0 in a push stored before 0.3.0
 	At       int64 // Unix second, by the inbox's clock
 	Unread   bool  // the branch may have unread news
 	Closed   bool  // the branch is finished, as after a merge

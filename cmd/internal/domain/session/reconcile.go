@@ -61,8 +61,8 @@ func (r BranchSubscription) Stored(user string, rules inbox.Rules) inbox.Subscri
 // Name returns the name under which the subscription is stored for a user id.
 func (r BranchSubscription) Name(user string) string { return r.Stored(user, inbox.Rules{}).Name }
 
-// NameWithoutServer returns the name that earlier releases give the subscription on any server. It
-// remains the name for a branch on github.com.
+// NameWithoutServer returns the name under which releases before 0.3.0 have stored the subscription for any server. It
+// is also the name for a branch on github.com.
 func (r BranchSubscription) NameWithoutServer(user string) string {
 	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
 }

@@ -65,7 +65,7 @@ func (r *Reconciler) follow(ctx context.Context, in *app.Internal, s *rules.Sess
 	before, ahead := s.Pushes, *s
 	ahead.Pushes = from
 	next, bound, err := r.readNews(ctx, in, &ahead) // without the lock, because usually nothing changes
-	bindingsAreCurrent := bound && s.HasPushes      // an earlier release drops HasPushes
+	bindingsAreCurrent := bound && s.HasPushes      // a stored record may lack HasPushes
 	if err != nil || bindingsAreCurrent && slices.Equal(next.Branches, before.Branches) {
 		return next, err
 	}

@@ -24,9 +24,9 @@ func subscriptionFor(ctx context.Context, in *app.Internal, user string, wanted 
 	return wanted.Stored(user, selects), nil
 }
 
-// deliveredWithoutServer returns the id up to which the subscription of an earlier release has
-// delivered a branch's news. The subscription for an Enterprise server has another name, and would
-// otherwise deliver that news again (SES-9.15).
+// deliveredWithoutServer returns the id up to which a subscription that was stored before 0.3.0 has delivered a
+// branch's news. The subscription for an Enterprise server has another name, and would otherwise deliver that news
+// again (SES-9.15).
 func deliveredWithoutServer(ctx context.Context, in *app.Internal, user string, wanted rules.BranchSubscription) (int64, error) {
 	name := wanted.NameWithoutServer(user)
 	if name == wanted.Name(user) {

@@ -66,7 +66,7 @@ func parseSchedule(text string) (schedule source.Schedule) {
 		}
 		rest := fields[len(texts)+len(numbers):]
 		runs.IsRunning = rest[0] == "true"
-		if len(rest) > 1 { // releases before 0.14.0 lack it
+		if len(rest) > 1 { // a line that 0.13.0 has saved lacks it
 			runs.CutLine = int(number(rest[1]))
 		}
 	}

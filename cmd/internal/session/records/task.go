@@ -19,11 +19,11 @@ func (r *Store) Task(s *session.Session) stops.Task {
 	if len(f) < 12 || f[0] != hash(s.Conversation) {
 		return stops.Task{}
 	}
-	f = append(f, "0", "0", "0", "true", "false", "0") // earlier releases end their line before these
+	f = append(f, "0", "0", "0", "true", "false", "0") // a line that was saved before 0.7.0 ends before these
 	return stops.Task{
 		GivenAt: number(f[1]), EndedAt: number(f[2]), WasLeft: f[3] == "true", IsOvertaken: f[4] == "true",
 		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Ends: number(f[7]), SaidAt: number(f[8]),
-		Commands: number(f[9]), Rounds: number(f[10]), // only earlier releases read the field after this
+		Commands: number(f[9]), Rounds: number(f[10]), // the stored line has an unused field after this
 		IdleSince: number(f[12]), Awaited: time.Duration(number(f[13])) * time.Second, Cause: stops.Origin(number(f[14])),
 		IsPrompted: f[15] == "true", EndsReminder: f[16] == "true", RemindedAt: number(f[17]),
 	}

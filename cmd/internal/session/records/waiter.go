@@ -26,7 +26,7 @@ type WaiterInfo struct {
 	Conversation string  `json:"session"` // the host's id of the conversation; may be empty
 	Woken        []int64 `json:"woken"`   // the wake-ups of the last day, in Unix milliseconds
 
-	Key         string        `json:"key"`   // the session's key; empty if it has none, or the waiter is of an earlier release
+	Key         string        `json:"key"`   // the session's key; empty if it has none
 	Every       time.Duration `json:"every"` // see WakeHook in cmd/internal/session
 	EagerRoutes bool          `json:"eager"`
 	Only        []string      `json:"only"`

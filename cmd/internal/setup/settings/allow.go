@@ -17,8 +17,8 @@ func answerCommands() []string {
 	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents", "ci"}
 }
 
-// reminderCommands returns the commands with which an agent finds a reminder, and takes it back. Releases before
-// 0.7.0 did not permit them.
+// reminderCommands returns the commands with which an agent finds a reminder, and takes it back. The permissions that a
+// release before 0.7.0 has written lack them.
 func reminderCommands() []string { return []string{"list --scheduled", "unschedule"} }
 
 // AllowedCommands returns the commands that --allow permits, each with the flag that must follow its name (SES-2).

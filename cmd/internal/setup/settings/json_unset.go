@@ -137,7 +137,7 @@ func (h jsonHooks) hookIsUnedited(installed hook) bool {
 		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)
 	}
 	for _, label := range wakeLabels() {
-		if edit.Member(installed.handler, label.member) == nil { // releases before 0.4.0 wrote none
+		if edit.Member(installed.handler, label.member) == nil { // a hook that was written before 0.4.0 has none
 			want = strings.Replace(want, label.asMember(), "", 1)
 		}
 	}

@@ -75,7 +75,7 @@ func (s Settings) permissionsText(p Place) []byte {
 }
 
 // hasAllRules reports whether the host's settings mention every command that an answer needs. It does not
-// require ci, which an earlier release left out.
+// require ci, which the permissions that an earlier release has written may lack.
 func (s Settings) hasAllRules(p Place, in Inbox) bool {
 	text := s.permissionsText(p)
 	return !slices.ContainsFunc(in.commandPrefixes(answerCommands()), func(command string) bool {

@@ -34,8 +34,8 @@ type Settings struct {
 	wakeEvents []string
 	// rearmEvents are those of wakeEvents that matter only after a turn that failed or was interrupted.
 	rearmEvents []string
-	// optionalEvent is an event for which an earlier release installed no hook. If the hooks are
-	// for a role, its absence is only a note, because mail still arrives at the next event.
+	// optionalEvent is an event for which the settings that an earlier release has written have no hook. If the hooks
+	// are for a role, its absence is only a note, because mail still arrives at the next event.
 	optionalEvent string
 	pullArgs      []string // further arguments of the command that pulls
 	timeLimit     timeLimit

@@ -69,7 +69,7 @@ sqlite3 "$dir/made.db" "
   VACUUM;"
 cp "$dir/made.db" "$here/rich.db"
 
-# ---- what the old program answers
+# ---- what tundish 0.1.2 answers
 cp "$here/rich.db" "$dir/asked.db"
 : >"$here/rich.txt"
 while read -r now words; do
