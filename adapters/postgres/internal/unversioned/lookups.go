@@ -1,7 +1,7 @@
 package unversioned
 
-// LookupSuffix ends the names of the functions in this file. They take and return the same as their predecessors, but
-// read no rows of other queues or subscriptions, whatever the statistics say (PG-6.23).
+// LookupSuffix ends the names of the functions in this file. They take and return the same as the functions without
+// it, but read no rows of other queues or subscriptions, whatever the statistics say (PG-6.23).
 //
 // For "queue = X ORDER BY id", the planner may walk the index of ids, and discard the items of all other queues. Only an
 // index that begins with the queue fits "queue = ANY(ARRAY[X]) ORDER BY queue, id".

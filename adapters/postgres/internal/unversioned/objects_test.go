@@ -3,6 +3,7 @@ package unversioned
 import (
 	"flag"
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -18,5 +19,16 @@ func TestAssembledSQLIsUpToDate(t *testing.T) {
 	}
 	if got, err := os.ReadFile(file); err != nil || string(got) != want {
 		t.Errorf("%s is outdated (%v); run: %s", file, err, command)
+	}
+}
+
+// 0.13.0 may run beside this release on a schema that this one has created. It uses a group of functions only if all
+// are there, and a member cannot add one.
+func TestANewSchemaHasTheFunctionsThatTheWorkersOfTheLastReleaseLookFor(t *testing.T) {
+	script := Create()
+	for _, name := range []string{"next_heads", "leases_on", "put_leases", "put_acks"} {
+		if !strings.Contains(script, "CREATE OR REPLACE FUNCTION "+name+"(") {
+			t.Errorf("a new schema lacks the function %s", name)
+		}
 	}
 }
