@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// inboxLog is the [slog.Handler] of an inbox. It prints the message of each warning as a note.
+// inboxLog is the [slog.Handler] of an inbox. It prints each warning as a note, with its attributes in parentheses.
 type inboxLog struct{ env *Env }
 
 func (inboxLog) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
@@ -15,6 +15,14 @@ func (l inboxLog) WithGroup(string) slog.Handler                  { return l }
 
 func (l inboxLog) Handle(_ context.Context, record slog.Record) error {
 	line := strings.TrimPrefix(record.Message, "tundish: ") // a note begins with that anyway
+	var details []string
+	for attr := range record.Attrs {
+		details = append(details, attr.String())
+	}
+	if len(details) > 0 {
+		line += " (" + strings.Join(details, ", ") + ")"
+	}
+
 	if before := l.env.BeforeInboxWarning; before != nil {
 		before(line)
 	}
