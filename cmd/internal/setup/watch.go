@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +26,7 @@ func HasGitHubLogin(ctx context.Context, lookup searchpath.Lookup, getenv func(s
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	return exec.CommandContext(ctx, cmp.Or(getenv("GH_PATH"), "gh"), "auth", "token").Run() == nil
+	return lookup.Command(ctx, cmp.Or(getenv("GH_PATH"), "gh"), "auth", "token").Run() == nil
 }
 
 // watchesBuilds reports whether a hook was installed with --watch.
