@@ -27,7 +27,7 @@ type initCall struct {
 	user, project                    bool
 	check, yes                       bool
 	wake, allow, watch, instructions bool
-	github                           bool                      // the older name of watch
+	github                           bool                      // the same as watch
 	servers                          map[forges.Kind]*[]string // the values of --gitlab and similar flags
 	every                            string
 
@@ -135,7 +135,7 @@ func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
 
 	flags.BoolVar(&c.watch, "watch", false, "tell each session about the builds and reviews of its branch; uses your login at its server")
-	flags.BoolVar(&c.github, "github", false, "the older name of --watch")
+	flags.BoolVar(&c.github, "github", false, "the same as --watch")
 	c.servers = map[forges.Kind]*[]string{}
 	for _, forge := range forges.Listable() {
 		c.servers[forge.Kind] = flags.StringArray(forge.Names[0], nil, "like --watch, and watch the "+forge.Title+" server `HOST` too; repeatable")
