@@ -13,7 +13,7 @@ import (
 // identifyCaller returns the subscriber on whose behalf a call runs. as is the value of the call's
 // "as" argument, and may be empty. The caller's session is looked up for each call, because a
 // server can start before its session has a name, and can serve several sessions (MCP-2, SES-5).
-func (s *server) identifyCaller(ctx context.Context, c *call, as string) (session.Caller, error) {
+func (s *server) identifyCaller(c *call, as string) (session.Caller, error) {
 	isUnbound := s.deps.Subscriber == "" && s.deps.Host == ""
 	if as != "" && (s.allowsAnySubscriber || isUnbound) {
 		return callerNamed(as), inbox.CheckSubscriber(as)
@@ -59,6 +59,6 @@ func callerNamed(name string) session.Caller { return session.Caller{Name: name,
 // identifyReader is identifyCaller for a call that reads mail. It also fails if the session has no
 // name under which to read (SES-6).
 func (s *server) identifyReader(ctx context.Context, c *call, as string) (session.Caller, error) {
-	who, err := s.identifyCaller(ctx, c, as)
+	who, err := s.identifyCaller(c, as)
 	return who, cmp.Or(err, who.RequireName())
 }

@@ -48,7 +48,7 @@ func (s *server) addSend(to *sdk.Server) {
 }
 
 func (s *server) send(ctx context.Context, c *call, input sendInput) (out sentOutput, err error) {
-	who, err := s.identifyCaller(ctx, c, input.As)
+	who, err := s.identifyCaller(c, input.As)
 	if err != nil {
 		return out, err
 	}
@@ -149,7 +149,7 @@ func (s *server) addReply(to *sdk.Server) {
 }
 
 func (s *server) reply(ctx context.Context, c *call, input replyInput) (out sentOutput, err error) {
-	who, err := s.identifyCaller(ctx, c, input.As)
+	who, err := s.identifyCaller(c, input.As)
 	if err != nil {
 		return out, err
 	}
