@@ -2,7 +2,6 @@ package mcpserver
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
@@ -58,7 +57,7 @@ func callerNamed(name string) session.Caller { return session.Caller{Name: name,
 
 // identifyReader is identifyCaller for a call that reads mail. It also fails if the session has no
 // name under which to read (SES-6).
-func (s *server) identifyReader(ctx context.Context, c *call, as string) (session.Caller, error) {
+func (s *server) identifyReader(c *call, as string) (session.Caller, error) {
 	who, err := s.identifyCaller(c, as)
 	return who, cmp.Or(err, who.RequireName())
 }

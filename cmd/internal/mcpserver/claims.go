@@ -48,7 +48,7 @@ func (s *server) ack(ctx context.Context, c *call, input ackInput) (out ackOutpu
 }
 
 func (s *server) ackItems(ctx context.Context, c *call, input ackInput) (done []service.Acked, err error) {
-	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
+	who, err := s.checkClaim(c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (s *server) nack(ctx context.Context, c *call, input nackInput) (out nackOu
 // nackAttempt releases the caller's leases on items, so that they can be delivered again. If
 // attempt is not 0, it releases only leases with that attempt number.
 func (s *server) nackAttempt(ctx context.Context, c *call, input nackInput, attempt int64) (done []service.Nacked, err error) {
-	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
+	who, err := s.checkClaim(c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (s *server) nackAttempt(ctx context.Context, c *call, input nackInput, atte
 }
 
 // checkClaim validates the item ids of an ack, nack or extend, and returns the call's subscriber.
-func (s *server) checkClaim(ctx context.Context, c *call, as string, ids []int64) (session.Caller, error) {
+func (s *server) checkClaim(c *call, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
 		return session.Caller{}, domain.Invalidf(remedy, "ids [] is empty")
@@ -134,5 +134,5 @@ func (s *server) checkClaim(ctx context.Context, c *call, as string, ids []int64
 			return session.Caller{}, domain.Invalidf(remedy, "%d is not an item's id", id)
 		}
 	}
-	return s.identifyReader(ctx, c, as)
+	return s.identifyReader(c, as)
 }

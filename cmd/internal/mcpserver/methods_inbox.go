@@ -98,7 +98,7 @@ type extendInput struct {
 }
 
 func (s *methodServer) extendRows(ctx context.Context, c *call, input extendInput) (rows []app.ExtendRow, err error) {
-	who, err := s.checkClaim(ctx, c, input.As, input.IDs)
+	who, err := s.checkClaim(c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ const (
 
 // prepareRowsPull validates the parameters of the JSON-RPC method "pull", and converts them into an
 // [app.Pull].
-func (s *methodServer) prepareRowsPull(ctx context.Context, c *call, input pullRowsInput) (request app.Pull, err error) {
+func (s *methodServer) prepareRowsPull(c *call, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
@@ -150,7 +150,7 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, c *call, input pullR
 	case input.MaxBytes != 0:
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
-	who, err := s.identifyReader(ctx, c, input.As)
+	who, err := s.identifyReader(c, input.As)
 	if err != nil {
 		return request, err
 	}
@@ -161,7 +161,7 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, c *call, input pullR
 // pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items
 // count as delivered once the response has been written (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, c *call, input pullRowsInput) (json.RawMessage, error) {
-	request, err := s.prepareRowsPull(ctx, c, input)
+	request, err := s.prepareRowsPull(c, input)
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,7 @@ If you mean to act on an item that others may get too, call ack with its id firs
 			return refused, err
 		}
 		c := callOf(request.Extra)
-		pull, err := s.preparePull(ctx, c, input)
+		pull, err := s.preparePull(c, input)
 		if err != nil {
 			return errorResult(err), nil
 		}
@@ -49,11 +49,11 @@ If you mean to act on an item that others may get too, call ack with its id firs
 // preparePull validates the arguments of the tool "pull", and converts them into an [app.Pull]. It
 // caps the output so that the response stays within maxResponseBytes even if every byte needs
 // escaping.
-func (s *server) preparePull(ctx context.Context, c *call, input pullInput) (app.Pull, error) {
+func (s *server) preparePull(c *call, input pullInput) (app.Pull, error) {
 	if input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes {
 		return app.Pull{}, domain.Invalidf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	}
-	who, err := s.identifyReader(ctx, c, input.As)
+	who, err := s.identifyReader(c, input.As)
 	if err != nil {
 		return app.Pull{}, err
 	}
