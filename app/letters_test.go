@@ -22,13 +22,9 @@ func TestMessageIsUnansweredUntilAReplyOrAck(t *testing.T) {
 	}
 	open := func(want ...int64) {
 		t.Helper()
-		letters, err := h.Unanswered(t.Context(), "ann")
+		letters, _, err := h.OpenMail(t.Context(), app.OpenMail{To: "ann", Limit: 9})
 		h.must(err)
-		var got []int64
-		for _, l := range letters {
-			got = append(got, l.ID)
-		}
-		if fmt.Sprint(got) != fmt.Sprint(want) {
+		if got := slices.Sorted(slices.Values(letterIDs(letters))); !slices.Equal(got, want) {
 			t.Errorf("%v, not %v", got, want)
 		}
 	}

@@ -33,22 +33,13 @@ func (w When) LooksLikeUnixTime(now int64) bool {
 	return w.In > max(now-year, 30*year) && w.In < now+10*year
 }
 
-// ParseTime is ParseTimeIn for a time that must name its zone.
-func ParseTime(text string) (int64, error) { return ParseTimeIn(text, nil) }
-
-// ParseWhen is ParseWhenIn for a time that must name its zone.
-func ParseWhen(text string) (w When, err error) { return ParseWhenIn(text, nil) }
-
-// ParsePast is ParsePastIn for a time that must name its zone.
-func ParsePast(text string, now int64) (int64, error) { return ParsePastIn(text, now, nil) }
-
-// ParseTimeIn parses @SECONDS, or a date such as 2026-01-31 with an optional time of day and
+// ParseTime parses @SECONDS, or a date such as 2026-01-31 with an optional time of day and
 // offset, and returns Unix seconds. A text without an offset is in zone, or is refused if zone
 // is nil. The time must be after 1970 and before the year 10000 (IN-3).
-func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parseTime("", text, zone) }
+func ParseTime(text string, zone *time.Location) (int64, error) { return parseTime("", text, zone) }
 
-// ParseWhenIn parses a duration from now, or a time as ParseTimeIn does.
-func ParseWhenIn(text string, zone *time.Location) (w When, err error) {
+// ParseWhen parses a duration from now, or a time as ParseTime does.
+func ParseWhen(text string, zone *time.Location) (w When, err error) {
 	looksLikeDate := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
 	endsLikeDuration := strings.TrimRight(text, "smhd0123456789") != text
 	if endsLikeDuration && !looksLikeDate {
@@ -59,10 +50,10 @@ func ParseWhenIn(text string, zone *time.Location) (w When, err error) {
 	return w, err
 }
 
-// ParsePastIn parses a duration that ends at now, or a time as ParseTimeIn does, and
+// ParsePast parses a duration that ends at now, or a time as ParseTime does, and
 // returns Unix seconds. The duration needs a unit, because a bare number could be the
 // id of an item.
-func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
+func ParsePast(text string, now int64, zone *time.Location) (int64, error) {
 	if text != "" && strings.ContainsAny(text[len(text)-1:], "smhd") {
 		ago, err := ParseDuration(text)
 		return max(now-ago, 1), err
@@ -70,7 +61,7 @@ func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
 	return parseTime("a duration such as 2h for two hours ago, ", text, zone)
 }
 
-// parseTime implements ParseTimeIn. alsoValid describes a further form that the caller accepts,
+// parseTime implements ParseTime. alsoValid describes a further form that the caller accepts,
 // which the remedy of an error lists first.
 func parseTime(alsoValid, text string, zone *time.Location) (int64, error) {
 	remedy := "use " + alsoValid + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"

@@ -16,11 +16,11 @@ func TestParseWhenReadsADurationOrATime(t *testing.T) {
 		"@1": {At: 1}, "@253402300799": {At: 253402300799}, "@007": {At: 7},
 		"1970-01-01T00:00:01Z": {At: 1}, "2026-07-29T09:00:00+02:00": {At: 1785308400}, "9999-12-31T23:59:59Z": {At: 253402300799},
 	} {
-		got, err := ParseWhen(text)
+		got, err := ParseWhen(text, nil)
 		if err != nil || got != want {
 			t.Errorf("ParseWhen(%q) = %+v, %v, want %+v", text, got, err, want)
 		}
-		at, err := ParseTime(text)
+		at, err := ParseTime(text, nil)
 		if at != want.At || (err == nil) != (want.At != 0) {
 			t.Errorf("ParseTime(%q) = %d, %v", text, at, err)
 		}
@@ -38,7 +38,7 @@ func TestParseWhenRefusesBadTimes(t *testing.T) {
 		"is not a duration":         {"-5", "1.5h", "in 2h", "s"},
 	} {
 		for _, text := range texts {
-			got, err := ParseWhen(text)
+			got, err := ParseWhen(text, nil)
 			if got != (When{}) || domain.CodeOf(err) != domain.Invalid || !strings.Contains(err.Error(), want) {
 				t.Errorf("ParseWhen(%q) = %+v, %v, want …%s…", text, got, err, want)
 			}
@@ -50,12 +50,12 @@ func TestParseWhenRefusesBadTimes(t *testing.T) {
 // Rules: VIEW-7.1
 func TestParsePastReadsAnAgeOrATime(t *testing.T) {
 	for text, want := range map[string]int64{"90s": 910, "1d": 1, "@5": 5, "1970-01-01T00:00:07Z": 7} {
-		if got, err := ParsePast(text, 1000); err != nil || got != want {
+		if got, err := ParsePast(text, 1000, nil); err != nil || got != want {
 			t.Errorf("ParsePast(%q) = %d, %v, want %d", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"", "17", "new", "0s", "@0", "1w"} {
-		if _, err := ParsePast(text, 1000); domain.CodeOf(err) != domain.Invalid {
+		if _, err := ParsePast(text, 1000, nil); domain.CodeOf(err) != domain.Invalid {
 			t.Errorf("ParsePast(%q) gives %v", text, err)
 		}
 	}
@@ -73,9 +73,9 @@ func TestTimesAreReadAsPeopleTypeThem(t *testing.T) {
 		0:                 {"01/06/2026", "1.6.2026", "26-06-01", "2026-06-31", "2026-06-01 09:00 CST", "2026-06-01 9:00 PM", "2026-06-01-05"},
 	} {
 		for _, text := range texts {
-			at, _ := ParseTimeIn(text, zone)
-			past, _ := ParsePastIn(text, 1, zone)
-			when, err := ParseWhenIn(text, zone)
+			at, _ := ParseTime(text, zone)
+			past, _ := ParsePast(text, 1, zone)
+			when, err := ParseWhen(text, zone)
 			if at != want || past != want || when != (When{At: want}) || (err != nil) != (want == 0) {
 				t.Errorf("%q gives %d, %d, %+v and %v, want %d", text, at, past, when, err, want)
 			}
@@ -97,7 +97,7 @@ func FuzzParseWhen(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		got, err := ParseWhenIn(text, time.FixedZone("", 3600))
+		got, err := ParseWhen(text, time.FixedZone("", 3600))
 		if (err == nil) != (got.In > 0 || got.At > 0) || got.At > latestTime {
 			t.Errorf("%q gives %+v, %v", text, got, err)
 		}

@@ -22,7 +22,7 @@ type Parser struct {
 func (p Parser) Release(text string) (int64, error) {
 	clock, isTimeOfDay := parseTimeOfDay(text)
 	if !isTimeOfDay {
-		at, err := inbox.ParseTimeIn(text, p.Zone)
+		at, err := inbox.ParseTime(text, p.Zone)
 		return at, withLocalForms(err)
 	}
 	now, err := p.Now()
@@ -34,7 +34,7 @@ func (p Parser) Release(text string) (int64, error) {
 func (p Parser) Expiry(text string, release inbox.When) (inbox.When, error) {
 	clock, isTimeOfDay := parseTimeOfDay(text)
 	if !isTimeOfDay {
-		when, err := inbox.ParseWhenIn(text, p.Zone)
+		when, err := inbox.ParseWhen(text, p.Zone)
 		return when, withLocalForms(err)
 	}
 	now, err := p.Now()
@@ -47,7 +47,7 @@ func Past(text string, now int64, zone *time.Location) (int64, error) {
 		before, _ := clock.around(now, zone)
 		return max(before, 1), nil // 0 would mean that no time was given
 	}
-	at, err := inbox.ParsePastIn(text, now, zone)
+	at, err := inbox.ParsePast(text, now, zone)
 	return at, withLocalForms(err)
 }
 

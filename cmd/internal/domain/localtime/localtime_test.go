@@ -22,7 +22,7 @@ func parserAt(t *testing.T, zoneName string, now int64) Parser {
 
 func unix(t *testing.T, text string) int64 {
 	t.Helper()
-	at, err := inbox.ParseTime(text)
+	at, err := inbox.ParseTime(text, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
