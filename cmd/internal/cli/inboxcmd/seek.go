@@ -31,8 +31,9 @@ the next pull starts:
     2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
 --to subscription:OTHER starts where another subscription to the same queue is,
-as a renamed worker needs. It takes over no acks, so a job that was acked beyond
-that position is delivered again.
+as a renamed worker needs. It is refused while OTHER has jobs that are running,
+retrying or dead. It takes over no acks, so a job that was acked beyond that
+position is delivered again.
 
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
@@ -75,7 +76,6 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 
 	other, isOther := strings.CutPrefix(to, "subscription:")
 	if !isOther {
-		other = ""
 		if request.To, err = parsePosition(to, now); err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 		}
 
 		printSeekResult(env, request, done)
-		env.Notes(service.SeekNotes(ctx, in, request, done, other))
+		env.Notes(service.SeekNotes(ctx, in, request, done))
 		return nil
 	})
 }
