@@ -3,6 +3,7 @@ package capture
 
 import (
 	"bytes"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -98,7 +99,8 @@ func secretValues() (values [][]byte, longest int) {
 	const shortest = 6
 	for _, setting := range os.Environ() {
 		name, value, _ := strings.Cut(setting, "=")
-		if !isSecretName(strings.ToUpper(name)) || len(value) < shortest {
+		isSecret := isSecretName(strings.ToUpper(name)) || isURLWithPassword(value)
+		if !isSecret || len(value) < shortest {
 			continue
 		}
 		values = append(values, []byte(value))
@@ -115,4 +117,14 @@ func isSecretName(name string) bool {
 		}
 	}
 	return false
+}
+
+// isURLWithPassword reports whether a value is a URL with a password, as DATABASE_URL often is.
+func isURLWithPassword(value string) bool {
+	address, err := url.Parse(value)
+	if err != nil {
+		return false
+	}
+	password, _ := address.User.Password()
+	return password != ""
 }
