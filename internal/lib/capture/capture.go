@@ -3,7 +3,6 @@ package capture
 
 import (
 	"bytes"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -27,7 +26,7 @@ type Tail struct {
 // NewTail returns the writer for a program that inherits the environment of this process.
 func NewTail() *Tail {
 	secrets, longest := secretValues()
-	return &Tail{limit: MaxQuote + longest, secrets: secrets}
+	return &Tail{limit: MaxQuote + max(longest, maxLoginBytes), secrets: secrets}
 }
 
 func (t *Tail) Write(p []byte) (int, error) {
@@ -51,7 +50,7 @@ func (t *Tail) LastLine() string {
 // Text returns the last MaxQuote bytes without escape sequences and hidden characters. A carriage return ends a
 // line. The text may show a secret: see Censor.
 func (t *Tail) Text() string {
-	text := string(t.kept[max(0, len(t.kept)-MaxQuote):])
+	text := maskPasswords(string(t.kept))[max(0, len(t.kept)-MaxQuote):]
 	return inbox.Strip(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n"))
 }
 
@@ -64,12 +63,13 @@ func (t *Tail) LastLines(count int) []string {
 // EndsInMidLine reports whether the last line lacks its newline.
 func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kept)-1] != '\n' }
 
-// Censor returns an excerpt of the output, or a placeholder if it or the end of the output contains a secret.
+// Censor returns an excerpt of the output without the passwords of URLs, or a placeholder if it or the end of the
+// output contains a secret.
 func (t *Tail) Censor(excerpt string) string {
 	if showsSecret(t.kept, t.secrets) || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
 		return "(the output shows a secret and is withheld)"
 	}
-	return excerpt
+	return maskPasswords(excerpt)
 }
 
 func showsSecret(text []byte, secrets [][]byte) bool {
@@ -81,8 +81,8 @@ func (t *Tail) quote(part []byte) string {
 	if showsSecret(t.kept, t.secrets) {
 		return withheld
 	}
-	part = bytes.TrimSpace(part[max(0, len(part)-MaxQuote):])
-	text := domain.Escape(string(bytes.ToValidUTF8(part, []byte("\uFFFD"))))
+	end := strings.TrimSpace(maskPasswords(string(part))[max(0, len(part)-MaxQuote):])
+	text := domain.Escape(strings.ToValidUTF8(end, "\uFFFD"))
 	if start := len(text) - MaxQuote; start > 0 {
 		for start < len(text) && !utf8.RuneStart(text[start]) {
 			start++
@@ -99,8 +99,7 @@ func secretValues() (values [][]byte, longest int) {
 	const shortest = 6
 	for _, setting := range os.Environ() {
 		name, value, _ := strings.Cut(setting, "=")
-		isSecret := isSecretName(strings.ToUpper(name)) || isURLWithPassword(value)
-		if !isSecret || len(value) < shortest {
+		if !isSecretName(strings.ToUpper(name)) || len(value) < shortest {
 			continue
 		}
 		values = append(values, []byte(value))
@@ -117,14 +116,4 @@ func isSecretName(name string) bool {
 		}
 	}
 	return false
-}
-
-// isURLWithPassword reports whether a value is a URL with a password, as DATABASE_URL often is.
-func isURLWithPassword(value string) bool {
-	address, err := url.Parse(value)
-	if err != nil {
-		return false
-	}
-	password, _ := address.User.Password()
-	return password != ""
 }
