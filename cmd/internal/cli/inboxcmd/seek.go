@@ -31,9 +31,9 @@ the next pull starts:
     2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
 --to subscription:OTHER starts where another subscription to the same queue is,
-as a renamed worker needs. It is refused while OTHER has jobs that are running,
-retrying or dead. It takes over no acks, so a job that was acked beyond that
-position is delivered again.
+as a renamed worker needs. If OTHER leases its jobs, this is refused while any of
+them is running, retrying or dead. It takes over no acks, so a job that was
+acked beyond that position is delivered again.
 
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
