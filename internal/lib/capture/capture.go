@@ -18,20 +18,21 @@ const MaxQuote = 768
 
 // Tail is a writer that keeps the end of its text.
 type Tail struct {
-	kept    []byte
-	limit   int      // enough to hold the whole of any secret that overlaps the last MaxQuote bytes
-	secrets [][]byte // values that an error must not show
+	kept          []byte   // the last MaxQuote bytes, and the whole of any secret or login that overlaps them
+	secrets       [][]byte // values that an error must not show
+	longestSecret int
 }
 
 // NewTail returns the writer for a program that inherits the environment of this process.
 func NewTail() *Tail {
 	secrets, longest := secretValues()
-	return &Tail{limit: MaxQuote + max(longest, maxLoginBytes), secrets: secrets}
+	return &Tail{secrets: secrets, longestSecret: longest}
 }
 
 func (t *Tail) Write(p []byte) (int, error) {
-	t.kept = append(t.kept, p[max(0, len(p)-t.limit):]...)
-	if extra := len(t.kept) - t.limit; extra > 0 {
+	limit := MaxQuote + max(t.longestSecret, maxLoginBytes)
+	t.kept = append(t.kept, p[max(0, len(p)-limit):]...)
+	if extra := len(t.kept) - limit; extra > 0 {
 		t.kept = append(t.kept[:0], t.kept[extra:]...)
 	}
 	return len(p), nil
@@ -66,10 +67,15 @@ func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kep
 // Censor returns an excerpt of the output without the passwords of URLs, or a placeholder if it or the end of the
 // output contains a secret.
 func (t *Tail) Censor(excerpt string) string {
-	if showsSecret(t.kept, t.secrets) || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
+	if t.endShowsSecret() || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
 		return "(the output shows a secret and is withheld)"
 	}
 	return maskPasswords(excerpt)
+}
+
+// endShowsSecret reports whether a secret may overlap the last MaxQuote bytes.
+func (t *Tail) endShowsSecret() bool {
+	return showsSecret(t.kept[max(0, len(t.kept)-MaxQuote-t.longestSecret):], t.secrets)
 }
 
 func showsSecret(text []byte, secrets [][]byte) bool {
@@ -78,7 +84,7 @@ func showsSecret(text []byte, secrets [][]byte) bool {
 
 // quote quotes the part at the end of what was kept.
 func (t *Tail) quote(part []byte) string {
-	if showsSecret(t.kept, t.secrets) {
+	if t.endShowsSecret() {
 		return withheld
 	}
 	end := strings.TrimSpace(maskPasswords(string(part))[max(0, len(part)-MaxQuote):])
