@@ -156,10 +156,11 @@ func (tab *Tab) Write(text string) {
 	Run(tab, chromedp.KeyEvent(text))
 }
 
-// SelectRow presses j until the first row that has a text is selected.
+// SelectRow waits for a row that has a text, and presses j until the first such row is selected. The text alone is
+// not enough, because the history can show a message one update before its row appears.
 func (tab *Tab) SelectRow(text string) {
 	tab.t.Helper()
-	tab.See("main", text)
+	tab.Until(fmt.Sprintf("[...document.querySelectorAll('[data-row]')].some(row => row.checkVisibility() && row.innerText.includes(%q))", text))
 	tab.Script("document.activeElement.blur()")
 	for range 50 {
 		tab.Shortcut("j")
