@@ -136,6 +136,7 @@ func UpstreamOf(ctx context.Context, lookup searchpath.Lookup, folder string) (s
 		head = branchToReturnTo(gitFolder(ProjectRoot(folder)))
 	}
 	if head == "" {
+		err = cmp.Or(err, errors.New("git symbolic-ref HEAD has printed nothing"))
 		return session.Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
 	settings, err := readSettings(ctx, lookup, folder)
