@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/cmd/internal/test/browsertest"
 	"github.com/tundish-go/tundish/internal/test/isolated"
@@ -116,6 +118,39 @@ func TestPageActsOnRealAgentsRunnersAndWorkers(t *testing.T) {
 			e.steerARunner(page, origin)
 			e.decideOnPrompts(page, origin)
 		})
+	}
+}
+
+// The server probes once a second, and sends "alive" if nothing has changed. After twenty seconds it sends "changed" in
+// any case, so the test counts the probes.
+// Rules: WEB-5.1, WEB-5.7
+func TestPageNoticesEachChangeOfTheOutboxOnPostgreSQL(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	e := &evening{T: t, guide: newGuide(t, builds[0])}
+	e.guide.env = append(e.guide.env, clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))...)
+	e.run(`printf 'format: 1\ndatabase: postgres:///?schema=page\n' >c.yml; tundish send ann Hello --as fixer`)
+	page, _ := e.browse()
+	page.Script(`window.events = []
+		const stream = new EventSource('/events')
+		for (const type of ['changed', 'alive']) stream.addEventListener(type, () => events.push(type))`)
+	page.Until("events.includes('changed')")
+
+	for _, change := range []string{
+		"tundish outbox park idle",
+		"tundish outbox unpark idle",
+		"tundish outbox accept web ses deploy >id",
+		"tundish outbox run --once --deliver exec:false || true",
+		`tundish outbox dismiss "$(cat id)"`,
+	} {
+		page.Until("events.slice(-2).join() === 'alive,alive'")
+		page.Script("events.length = 0")
+		e.run(change)
+		page.Script("window.probesBefore = events.length")
+		page.Until("events.includes('changed')")
+		if missed := browsertest.Run(page, chromedp.Evaluate[int]("events.indexOf('changed') - probesBefore")); missed > 10 {
+			t.Errorf("%d probes have missed the effect of %s", missed, change)
+		}
 	}
 }
 

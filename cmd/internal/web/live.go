@@ -21,8 +21,8 @@ const (
 // serveEvents serves the stream of server-sent events that the tabs of a browser share (WEB-5).
 // There are three events:
 //
-//   - "changed" makes the tabs reload their content. It is sent once the snapshot is up to date.
-//   - "mail" carries the result of agendaJSON. It does not wait for the snapshot.
+//   - "changed" makes the tabs reload their content. It is sent whenever a cache has caught up with a change.
+//   - "mail" carries the result of agendaJSON. It waits for no cache.
 //   - "alive" lets a page distinguish a quiet server from a suspended one.
 func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
@@ -41,22 +41,17 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	var announcer sync.WaitGroup
-	defer announcer.Wait()
-	changes := make(chan struct{}, 1)
-	defer close(changes)
-	announcer.Go(func() {
-		for range changes {
-			s.snapshots.waitUntilFresh(ctx, s.stopped)
-			send("changed", s.Version)
-		}
-	})
+	sendChanged := func() { send("changed", s.Version) }
+	announceSnapshot, stopSnapshots := s.snapshots.startAnnouncer(ctx, s.stopped, sendChanged)
+	defer stopSnapshots()
+	announcePrompts, stopPrompts := s.prompts.startAnnouncer(ctx, s.stopped, sendChanged)
+	defer stopPrompts()
 
 	lastSent := ""
-	s.monitorChanges(ctx, func() { send("alive", "yes") }, func() {
-		select {
-		case changes <- struct{}{}:
-		default:
+	s.monitorChanges(ctx, func() { send("alive", "yes") }, func(hasOutboxChanged bool) {
+		announceSnapshot()
+		if hasOutboxChanged {
+			announcePrompts()
 		}
 		if mail, err := s.agendaJSON(ctx); err == nil && mail != lastSent {
 			lastSent = mail
@@ -65,20 +60,24 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// monitorChanges probes the inbox and the sessions once a second, until ctx ends or the server stops.
-// It calls changed at the first probe, after each change, and whenever refreshInterval has passed
-// without a change. At every other probe it calls alive.
-func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
+// monitorChanges probes the inbox, the outbox and the sessions once a second, until ctx ends or the
+// server stops. It calls changed at the first probe, after each change, and whenever refreshInterval
+// has passed without a change. At every other probe it calls alive.
+func (s *server) monitorChanges(ctx context.Context, alive func(), changed func(hasOutboxChanged bool)) {
 	var seen [3]any
+	var seenOutbox string
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
 		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}
 		hasChanged := err == nil && version != seen
-		if hasChanged || time.Since(changedAt) > refreshInterval {
-			seen, changedAt = version, time.Now()
-			changed()
+		outbox, err := s.OutboxView().Fingerprint(ctx) // on a server, the inbox's version does not cover the outbox
+		hasOutboxChanged := err == nil && outbox != seenOutbox
+
+		if hasChanged || hasOutboxChanged || time.Since(changedAt) > refreshInterval {
+			seen, seenOutbox, changedAt = version, outbox, time.Now()
+			changed(hasOutboxChanged)
 		} else {
 			alive()
 		}

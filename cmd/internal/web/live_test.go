@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bufio"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -39,6 +41,35 @@ func TestLiveUpdatesKeepWhatThePersonIsDoing(t *testing.T) {
 	if last := letters[len(letters)-1]; last.Text != "half an answer" || last.From != "ann" {
 		t.Errorf("%+v", last)
 	}
+}
+
+// A page does not wait for a slow reading, so the reading must be over before the browser is told to reload.
+// Rules: WEB-5.1
+func TestChangeOfTheOutboxIsAnnouncedOnceItIsRead(t *testing.T) {
+	r := newRig(t)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, r.url+"/events", http.NoBody)
+	r.must(err)
+	request.AddCookie(r.page.guard.newCookie(request.URL.Host))
+	stream, err := r.client.Do(request)
+	r.must(err)
+	defer func() { _ = stream.Body.Close() }()
+
+	r.stopped("web", "ses", "run the tests")
+	events := bufio.NewScanner(stream.Body)
+	for quietProbes := 0; quietProbes < 10 && events.Scan(); {
+		r.page.prompts.mu.Lock()
+		latest := r.page.prompts.latest
+		r.page.prompts.mu.Unlock()
+
+		isRead := latest != nil && latest.Entries[outbox.StatusError] == 1
+		if events.Text() == "event: changed" && isRead {
+			return
+		}
+		if events.Text() == "event: alive" {
+			quietProbes++
+		}
+	}
+	t.Errorf("no change was announced after the prompt had been read (%v)", events.Err())
 }
 
 // Live updates can be paused. They end before the server does, and when it was upgraded.
