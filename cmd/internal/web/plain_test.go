@@ -27,14 +27,19 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 	}))
 	see := func(text string) { t.Helper(); b.Until(fmt.Sprintf("document.body.innerText.includes(%q)", text)) }
 	visit := func(path string) { t.Helper(); run(b, chromedp.Navigate(r.url+path)) }
+	click := func(selector string) { // until its styles have loaded, a page moves under the pointer
+		t.Helper()
+		b.Until(fmt.Sprintf("document.readyState === 'complete' && document.querySelector(%q)", selector))
+		run(b, chromedp.Click(selector))
+	}
 	press := func(action, says string) {
 		t.Helper()
-		run(b, chromedp.Click(`form[action="/do/`+action+`"] button`))
+		click(`form[action="/do/` + action + `"] button`)
 		see(says)
 	}
 
 	visit("/")
-	run(b, chromedp.Click(".letter summary"))
+	click(".letter summary")
 	run(b, chromedp.SendKeys(".letter textarea", "Fix them."))
 	press("reply", "was sent to fixer.")
 	press("ack", "Done with #45 from planner")
@@ -57,7 +62,7 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 	press("nack", "was given back.")
 	visit("/outbox")
 	press("dismiss", "deleted for good")
-	run(b, chromedp.Click(".row a"))
+	click(".row a")
 	see("run the tests again")
 	press("retry", "Nobody knows whether this prompt arrived")
 	press("retry", "waits to be sent again.")
