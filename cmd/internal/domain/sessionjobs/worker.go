@@ -108,13 +108,6 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
 	return allowance
 }
 
-// ForPipe returns a subscription as it applies to a reader that takes its jobs from a pipe. Without a limit, that
-// reader gets one job at a time, because the leases of the others would run out before it starts them (JOB-1.6).
-func ForPipe(sub inbox.Subscription) inbox.Subscription {
-	sub.Rules.Limit = max(1, sub.Rules.Limit)
-	return sub
-}
-
 // IsFull reports whether the worker holds as many jobs of a subscription as it may. Without a limit, that is
 // as soon as it holds any. After too many failures, it must first show with those that it can finish a job.
 func (w Worker) IsFull(sub inbox.Subscription) bool {

@@ -34,15 +34,6 @@ func TestALimitCountsTheJobsThatASessionHolds(t *testing.T) {
 	}
 }
 
-// Rules: JOB-1.6
-func TestAPipeGetsOneJobUnlessTheLimitSaysMore(t *testing.T) {
-	for limit, want := range map[int64]int64{0: 1, 1: 1, 3: 3} {
-		if got := holding().AllowanceFor(ForPipe(work(limit)), 1000).Limit; got != want {
-			t.Errorf("with the limit %d, it gets %d jobs, want %d", limit, got, want)
-		}
-	}
-}
-
 func TestAWorkerHasFinishedOnlyUntilItsNextJob(t *testing.T) {
 	finished := Worker{HasFinished: true}
 	if !finished.Take(nil).HasFinished {
