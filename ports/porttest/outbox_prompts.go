@@ -8,7 +8,10 @@ import (
 )
 
 func promptTopics() []outboxTopic {
-	return []outboxTopic{{"prompts are found before and after their delivery", testPromptReader}}
+	return []outboxTopic{
+		{"prompts are found before and after their delivery", testPromptReader},
+		{"a fingerprint changes with the prompts at both ends", testFingerprint},
+	}
 }
 
 func testPromptReader(t *testing.T, f OutboxFactory) {
@@ -42,5 +45,42 @@ func testPromptReader(t *testing.T, f OutboxFactory) {
 	})
 	if !hasPromptReader {
 		t.Skip("the store's reader is no PromptReader")
+	}
+}
+
+func testFingerprint(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	p.insert(prompt(home(), "ob_oldest"), prompt(home(), "ob_middle"), prompt(home(), "ob_newest"))
+	fingerprint := func() (text string) {
+		hasPromptReader := false
+		p.view(func(snapshot storage.OutboxReader) {
+			var r storage.PromptReader
+			if r, hasPromptReader = snapshot.(storage.PromptReader); hasPromptReader {
+				text = one(r.Fingerprint(1))
+			}
+		})
+		if !hasPromptReader {
+			t.Skip("the store's reader is no PromptReader")
+		}
+		return text
+	}
+	put := func(id string) func(storage.LaneWriter) {
+		return func(w storage.LaneWriter) { done(w.Put(*found(w.Entry(id)))) }
+	}
+
+	for _, step := range []struct {
+		what    string
+		change  func(storage.LaneWriter)
+		differs bool
+	}{
+		{"a change beyond the limit", put("ob_middle"), false},
+		{"a change of the oldest prompt", put("ob_oldest"), true},
+		{"a change of the newest prompt", put("ob_newest"), true},
+		{"a new prompt", func(w storage.LaneWriter) { done(w.Insert(prompt(home(), "ob_new"))) }, true},
+		{"a removal", func(w storage.LaneWriter) { done(w.Remove("ob_oldest", "dismissed")) }, true},
+	} {
+		before := fingerprint()
+		p.lane(home(), step.change)
+		same(t, "whether the fingerprint differs after "+step.what, fingerprint() != before, step.differs)
 	}
 }

@@ -21,8 +21,8 @@ const (
 // serveEvents serves the stream of server-sent events that the tabs of a browser share (WEB-5).
 // There are three events:
 //
-//   - "changed" makes the tabs reload their content. It is sent whenever a cache has caught up with a change.
-//   - "mail" carries the result of agendaJSON. It waits for no cache.
+//   - "changed" makes the tabs reload their content. It is sent once the snapshot is up to date.
+//   - "mail" carries the result of agendaJSON. It does not wait for the snapshot.
 //   - "alive" lets a page distinguish a quiet server from a suspended one.
 func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
@@ -41,17 +41,26 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	sendChanged := func() { send("changed", s.Version) }
-	announceSnapshot, stopSnapshots := s.snapshots.startAnnouncer(ctx, s.stopped, sendChanged)
-	defer stopSnapshots()
-	announcePrompts, stopPrompts := s.prompts.startAnnouncer(ctx, s.stopped, sendChanged)
-	defer stopPrompts()
+	announce := func() {
+		s.snapshots.waitUntilFresh(ctx, s.stopped)
+		send("changed", s.Version)
+	}
+	var announcers sync.WaitGroup
+	defer announcers.Wait()
+	changes := make(chan struct{}, 1)
+	defer close(changes)
+	announcers.Go(func() {
+		for range changes {
+			announce()
+		}
+	})
+	announcers.Go(func() { s.monitorOutbox(ctx, announce) })
 
 	lastSent := ""
-	s.monitorChanges(ctx, func() { send("alive", "yes") }, func(hasOutboxChanged bool) {
-		announceSnapshot()
-		if hasOutboxChanged {
-			announcePrompts()
+	s.monitorChanges(ctx, func() { send("alive", "yes") }, func() {
+		select {
+		case changes <- struct{}{}:
+		default:
 		}
 		if mail, err := s.agendaJSON(ctx); err == nil && mail != lastSent {
 			lastSent = mail
@@ -60,24 +69,20 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// monitorChanges probes the inbox, the outbox and the sessions once a second, until ctx ends or the
-// server stops. It calls changed at the first probe, after each change, and whenever refreshInterval
-// has passed without a change. At every other probe it calls alive.
-func (s *server) monitorChanges(ctx context.Context, alive func(), changed func(hasOutboxChanged bool)) {
+// monitorChanges probes the inbox and the sessions once a second, until ctx ends or the server stops.
+// It calls changed at the first probe, after each change, and whenever refreshInterval has passed
+// without a change. At every other probe it calls alive.
+func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 	var seen [3]any
-	var seenOutbox string
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
 		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}
 		hasChanged := err == nil && version != seen
-		outbox, err := s.OutboxView().Fingerprint(ctx) // on a server, the inbox's version does not cover the outbox
-		hasOutboxChanged := err == nil && outbox != seenOutbox
-
-		if hasChanged || hasOutboxChanged || time.Since(changedAt) > refreshInterval {
-			seen, seenOutbox, changedAt = version, outbox, time.Now()
-			changed(hasOutboxChanged)
+		if hasChanged || time.Since(changedAt) > refreshInterval {
+			seen, changedAt = version, time.Now()
+			changed()
 		} else {
 			alive()
 		}
@@ -86,6 +91,29 @@ func (s *server) monitorChanges(ctx context.Context, alive func(), changed func(
 		case <-ctx.Done():
 			return
 		case <-s.stopped: // the server's shutdown waits for this request
+			return
+		case <-tick:
+		}
+	}
+}
+
+// monitorOutbox probes the outbox once a second, until ctx ends or the server stops. On PostgreSQL, the inbox's version
+// does not cover the outbox. At the first probe and after each change, it reads the prompts and then calls changed,
+// because a page does not wait for a slow reading.
+func (s *server) monitorOutbox(ctx context.Context, changed func()) {
+	var seen string
+	for tick := time.Tick(probeInterval); ; {
+		fingerprint, err := s.OutboxView().Fingerprint(ctx)
+		if err == nil && fingerprint != seen { // the next page reports an error
+			seen = fingerprint
+			s.prompts.waitUntilFresh(ctx, s.stopped)
+			changed()
+		}
+
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.stopped:
 			return
 		case <-tick:
 		}

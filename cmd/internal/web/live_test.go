@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -54,14 +54,14 @@ func TestChangeOfTheOutboxIsAnnouncedOnceItIsRead(t *testing.T) {
 	r.must(err)
 	defer func() { _ = stream.Body.Close() }()
 
-	r.stopped("web", "ses", "run the tests")
+	r.must(r.store.Hold(t.Context(), "web", outbox.Hold{Reason: "maintenance"}))
 	events := bufio.NewScanner(stream.Body)
 	for quietProbes := 0; quietProbes < 10 && events.Scan(); {
 		r.page.prompts.mu.Lock()
 		latest := r.page.prompts.latest
 		r.page.prompts.mu.Unlock()
 
-		isRead := latest != nil && latest.Entries[outbox.StatusError] == 1
+		isRead := latest != nil && len(latest.Holds) == 1
 		if events.Text() == "event: changed" && isRead {
 			return
 		}
@@ -69,7 +69,7 @@ func TestChangeOfTheOutboxIsAnnouncedOnceItIsRead(t *testing.T) {
 			quietProbes++
 		}
 	}
-	t.Errorf("no change was announced after the prompt had been read (%v)", events.Err())
+	t.Errorf("no change was announced after the pause had been read (%v)", events.Err())
 }
 
 // Live updates can be paused. They end before the server does, and when it was upgraded.
