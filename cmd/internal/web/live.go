@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -41,20 +42,16 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	announce := func() {
-		s.snapshots.waitUntilFresh(ctx, s.stopped)
-		send("changed", s.Version)
-	}
-	var announcers sync.WaitGroup
-	defer announcers.Wait()
+	var announcer sync.WaitGroup
+	defer announcer.Wait()
 	changes := make(chan struct{}, 1)
 	defer close(changes)
-	announcers.Go(func() {
+	announcer.Go(func() {
 		for range changes {
-			announce()
+			s.snapshots.waitUntilFresh(ctx, s.stopped)
+			send("changed", s.Version)
 		}
 	})
-	announcers.Go(func() { s.monitorOutbox(ctx, announce) })
 
 	lastSent := ""
 	s.monitorChanges(ctx, func() { send("alive", "yes") }, func() {
@@ -69,16 +66,21 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// monitorChanges probes the inbox and the sessions once a second, until ctx ends or the server stops.
-// It calls changed at the first probe, after each change, and whenever refreshInterval has passed
-// without a change. At every other probe it calls alive.
+// monitorChanges probes the inbox, the outbox and the sessions once a second, until ctx ends or the
+// server stops. It calls changed at the first probe, after each change, and whenever refreshInterval
+// has passed without a change. At every other probe it calls alive.
 func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
-	var seen [3]any
+	var outboxChanges atomic.Int64
+	var outboxMonitor sync.WaitGroup // it runs beside this loop, so that a slow outbox holds up no mail
+	defer outboxMonitor.Wait()
+	outboxMonitor.Go(func() { s.monitorOutbox(ctx, func() { outboxChanges.Add(1) }) })
+
+	var seen [4]any
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
-		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}
+		version := [4]any{stored, s.Sessions.Version(s.Now()), turns, outboxChanges.Load()}
 		hasChanged := err == nil && version != seen
 		if hasChanged || time.Since(changedAt) > refreshInterval {
 			seen, changedAt = version, time.Now()
@@ -103,9 +105,9 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 func (s *server) monitorOutbox(ctx context.Context, changed func()) {
 	var seen string
 	for tick := time.Tick(probeInterval); ; {
-		fingerprint, err := s.OutboxView().Fingerprint(ctx)
-		if err == nil && fingerprint != seen { // the next page reports an error
-			seen = fingerprint
+		fingerprint, err := s.fingerprints.get(ctx, forever)
+		if err == nil && fingerprint != nil && *fingerprint != seen { // the next page reports an error
+			seen = *fingerprint
 			s.prompts.waitUntilFresh(ctx, s.stopped)
 			changed()
 		}

@@ -30,14 +30,15 @@ var assets embed.FS
 // server serves the pages of one database.
 type server struct {
 	netprogram.WebDeps
-	guard     *guard
-	token     string // the bearer token for /metrics
-	pages     *template.Template
-	snapshots cache[snapshot]
-	prompts   cache[outboxSnapshot]
-	outcomes  outcomes
-	actionMu  sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
-	stopped   <-chan struct{} // closed when the server stops
+	guard        *guard
+	token        string // the bearer token for /metrics
+	pages        *template.Template
+	snapshots    cache[snapshot]
+	prompts      cache[outboxSnapshot]
+	fingerprints cache[string] // of the outbox; all event streams share one reading, and so one connection
+	outcomes     outcomes
+	actionMu     sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
+	stopped      <-chan struct{} // closed when the server stops
 }
 
 // Serve serves the page until ctx ends. If this user already serves the same page on that port,
@@ -64,7 +65,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 		return err
 	}
 
-	defer func() { s.snapshots.wait(); s.prompts.wait() }()
+	defer func() { s.snapshots.wait(); s.prompts.wait(); s.fingerprints.wait() }()
 	if !s.ReadOnly {
 		var announcer sync.WaitGroup
 		defer announcer.Wait()
@@ -91,6 +92,10 @@ func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token s
 	}
 	s.pages = pages
 	s.snapshots.read, s.prompts.read = s.readState, s.readPrompts
+	s.fingerprints.read = func(context.Context) (*string, error) {
+		fingerprint, err := s.OutboxView().Fingerprint(ctx) // the server's context, so that it stops although the table is locked
+		return &fingerprint, err
+	}
 	return s, nil
 }
 
