@@ -106,7 +106,8 @@ func (s *server) monitorOutbox(ctx context.Context, changed func()) {
 	var seen string
 	for tick := time.Tick(probeInterval); ; {
 		fingerprint, err := s.fingerprints.get(ctx, forever)
-		if err == nil && fingerprint != nil && *fingerprint != seen { // the next page reports an error
+		isKnown := err == nil && fingerprint != nil // the next page reports an error
+		if isKnown && *fingerprint != seen {
 			seen = *fingerprint
 			s.prompts.waitUntilFresh(ctx, s.stopped)
 			changed()

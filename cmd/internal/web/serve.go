@@ -35,7 +35,7 @@ type server struct {
 	pages        *template.Template
 	snapshots    cache[snapshot]
 	prompts      cache[outboxSnapshot]
-	fingerprints cache[string] // of the outbox; all event streams share one reading, and so one connection
+	fingerprints cache[string] // of the outbox; the event streams take turns, so they need only one connection
 	outcomes     outcomes
 	actionMu     sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
 	stopped      <-chan struct{} // closed when the server stops
