@@ -1,10 +1,8 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -13,14 +11,13 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
-	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/screen"
+	"github.com/tundish-go/tundish/cmd/internal/session/turns"
 	"github.com/tundish-go/tundish/domain/forges"
-	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Delivery is a call of a hook that pulls mail and prints it for the host.
-type Delivery struct {
+// PullHook describes a call of a hook that pulls mail and prints it for the host.
+type PullHook struct {
 	Hook
 	Event   host.Event
 	Pull    app.Pull       // Deliver fills in the subscriber; MaxBytes limits the whole text, greeting included
@@ -30,193 +27,216 @@ type Delivery struct {
 	Note    func(format string, args ...any) // prints a warning for the user
 
 	NoLastWords bool // the setting last_words is false
-
-	origin      stops.Origin  // of the mail that the hook has delivered
-	jobNote     jobNote       // is printed after the greeting
-	saved       receipts.Mail // with the verdicts of this hook
-	due         receipts.Mail // the part of that which the hook should print
-	hasRepeated bool          // it has printed some of that
 }
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
 // It then records the hook in the session's record (HOOK-1).
-func (r *Registry) Deliver(ctx context.Context, in *app.Internal, d *Delivery) (pulled app.Pulled, err error) {
-	d.complete(ctx, in, r.Home)
-	event := d.event()
+func (r *Registry) Deliver(ctx context.Context, in *app.Internal, hook PullHook) (app.Pulled, error) {
+	call := &hookCall{PullHook: hook, registry: r, inbox: in}
+	err := call.run(ctx)
+	return call.pulled, err
+}
 
-	s, err := r.Identify(ctx, &d.Hook)
-	defer func() { r.warn(d, s, r.tendInHook(ctx, &d.Hook, s, event.TurnEnd)) }() // even if the session cannot be identified
-	if err != nil {
-		return pulled, err
+// hookCall is one run of a PullHook. Its method run lists the steps.
+type hookCall struct {
+	PullHook
+	registry *Registry
+	inbox    *app.Internal
+
+	// The steps before the output set these.
+	session *Record
+	turn    turns.Hook
+	jobNote jobNote       // is printed after the greeting
+	saved   receipts.Mail // the mail of earlier outputs, with the verdicts of this hook
+	due     receipts.Mail // the part of that which the hook must print itself, because no pull will
+
+	// These describe the output.
+	pulled app.Pulled
+	result rules.HookResult
+	origin stops.Origin // of the delivered mail
+}
+
+// run takes the steps of a hook in order.
+func (c *hookCall) run(ctx context.Context) error {
+	c.completeInput(ctx)
+	defer c.tendBackground(ctx) // even if the session cannot be identified
+
+	if err := c.identify(ctx); err != nil {
+		return err
 	}
-	if s.Script && event.TurnEnd {
-		// If this fails, the next prompt counts as the script's first.
-		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) })
+	if c.session.Name == "" { // it gets no mail, but it may push
+		_, err := c.registry.recordWork(ctx, &c.Hook, c.session, !c.Event.Continues)
+		return err
 	}
-	if s.Name == "" {
-		_, err = r.recordWork(ctx, &d.Hook, s, !event.TurnEnd)
-		return pulled, err
-	}
-	if r.mayBeOffScreen(ctx, d, s) {
-		return pulled, nil
+	if c.mayBeOffScreen(ctx) {
+		return nil
 	}
 
-	r.refreshSession(ctx, in, d, s)
-	turn := d.ForTurns()
-	turn.EndsTurn, turn.NoLastWords, turn.NotifiedName = event.TurnEnd, d.NoLastWords, d.NotifiedName
-	showsMail, turnErr := r.Turns.BeforeMail(ctx, in, turn, s)
-	r.warn(d, s, turnErr)
+	c.refreshSession(ctx)
+	showsMail := c.trackTurn(ctx)
+	c.jobNote = c.reviewJobs(ctx, sessionjobs.AtWork)
+	c.takeReceipts(ctx)
 
-	var result rules.HookResult
-	d.jobNote = r.reviewJobs(ctx, in, d, s, sessionjobs.AtWork)
-	r.takeReceipts(ctx, in, d, s)
+	var err error
 	if showsMail {
-		pulled, result, err = r.tell(ctx, in, d, s)
+		err = c.tell(ctx)
 	}
-	if showsMail && err == nil && d.endsOwnTurn() && !result.ContinuesTurn() {
-		d.jobNote = r.reviewJobsAtTurnEnd(ctx, in, d, s)
-		err = d.writeText("", "")
-		result.Noted = d.jobNote.text() != "" && err == nil
+	if showsMail && err == nil && c.comesToRest() {
+		err = c.remindOfOpenWork(ctx)
 	}
-	if !result.Noted {
-		d.jobNote = jobNote{}
-	} else if !result.Delivered {
-		r.saveJobNote(ctx, s, d.jobNote, d.printing(s))
-	}
-	r.afterTelling(ctx, s, d.jobNote.worker, max(turn.PromptOrigin(s), d.origin))
 
-	before := *s
-	s.RecordHook(time.Now(), event, result)
-	r.Turns.AfterMail(turn, &before, s, d.origin)
-	r.Records.Touch(s)
-	return pulled, err
-}
-
-// complete adds what the host has not told the hook.
-func (d *Delivery) complete(ctx context.Context, in *app.Internal, home string) {
-	d.Inbox = func(_ context.Context, do func(*app.Internal) error) error { return do(in) }
-	d.Input.Event = d.Event.Name
-	if transcriptOf := d.Host.Sessions.Transcript; transcriptOf != nil {
-		d.Input.Transcript = transcriptOf(home, d.Getenv, d.Input.Conversation)
-	}
-	if d.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
-		d.Event.UserLine = wakingHeadline(ctx, in, d.Input.WakeMail)
-	}
-}
-
-// tell prints a session's mail, after the greeting, the hint and the note about its jobs where those are due.
-func (r *Registry) tell(ctx context.Context, in *app.Internal, d *Delivery, s *Record) (app.Pulled, rules.HookResult, error) {
-	greeting := r.greeting(d, s)
-	if greeting != "" {
-		r.noteGreeting(ctx, s)
-	}
-	unwatched, hint := d.unwatchedHint(s)
-	pulled, err := r.print(ctx, in, d, s, greeting+hint)
-	if err == nil {
-		r.forgetReturned(ctx, d, s)
-	}
-	if hint != "" && err == nil {
-		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
-	}
-	return pulled, rules.HookResult{
-		Greeted:   greeting != "" && err == nil,
-		Noted:     d.jobNote.text() != "" && err == nil,
-		Delivered: pulled.Delivered > 0,
-		Repeated:  d.hasRepeated,
-	}, err
-}
-
-// event describes the hook's event for the rules.
-func (d *Delivery) event() rules.HookEvent {
-	return rules.HookEvent{SessionStart: d.isSessionStart(), UserTyped: d.Input.Typed, TurnEnd: d.Event.Continues}
-}
-
-// endsOwnTurn reports whether the hook runs at the end of the session's turn, and not of a subagent's.
-func (d *Delivery) endsOwnTurn() bool { return d.Event.Continues && !d.Input.Subagent }
-
-func (d *Delivery) isSessionStart() bool {
-	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.StartEvent
-}
-
-// print writes the hook's output. A hook can print only once, so print chooses among a welcome
-// notice, a bare greeting, repeated mail and new mail.
-func (r *Registry) print(ctx context.Context, in *app.Internal, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
-	greeting += r.mentionUnconfirmed(ctx, in, d, s)
-	notice := ""
-	if d.isSessionStart() && d.Plugin {
-		notice, err = welcome(ctx, in, d.Pull.Program, s)
-	}
-	switch {
-	case err != nil:
-		return none, err
-	case notice != "":
-		d.Event.UserLine = notice
-		return none, d.writeText(greeting, "")
-	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == host.Attended:
-		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
-		return none, d.writeText(greeting, "")
-	case len(d.due) > 0:
-		return r.pullAfterRepeat(ctx, in, d, s, greeting)
-	}
-	return r.pull(ctx, in, d, s, greeting)
-}
-
-// writeText writes the output of a hook that has pulled no items.
-func (d *Delivery) writeText(greeting, mail string) (err error) {
-	if output := d.Event.Wrap(greeting + d.jobNote.text() + mail); len(output) > 0 {
-		_, err = d.Out.Write(output)
-	}
+	c.record(ctx) // also after an error, because the hook has run
 	return err
+}
+
+// completeInput adds what the host has not told the hook.
+func (c *hookCall) completeInput(ctx context.Context) {
+	c.Inbox = func(_ context.Context, do func(*app.Internal) error) error { return do(c.inbox) }
+	c.Input.Event = c.Event.Name
+	if transcriptOf := c.Host.Sessions.Transcript; transcriptOf != nil {
+		c.Input.Transcript = transcriptOf(c.registry.Home, c.Getenv, c.Input.Conversation)
+	}
+	if c.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
+		c.Event.UserLine = wakingHeadline(ctx, c.inbox, c.Input.WakeMail)
+	}
+}
+
+// identify finds or registers the hook's session, and notes the end of a script's turn.
+func (c *hookCall) identify(ctx context.Context) (err error) {
+	if c.session, err = c.registry.Identify(ctx, &c.Hook); err != nil {
+		return err
+	}
+	if store := c.registry.Records; c.session.Script && c.Event.Continues {
+		// If this fails, the next prompt counts as the script's first.
+		_ = store.WithLock(ctx, func(context.Context) error { return store.MarkScriptTurn(c.session) })
+	}
+	return nil
 }
 
 // mayBeOffScreen reports whether the user's terminal may have switched from the hook's conversation to
 // another one, for example while a wake-up notice was on its way. The mail then stays unread, and the
 // waiter sends another notice once it knows where. It checks only at the start of a turn, and not if the
 // user has typed the turn's prompt (SES-7).
-func (r *Registry) mayBeOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
-	if !d.mayRunOffScreen(s) || s.Working || d.provesOnScreen() {
+func (c *hookCall) mayBeOffScreen(ctx context.Context) bool {
+	r, s := c.registry, c.session
+	if !c.mayRunOffScreen() || s.Working || c.provesOnScreen() {
 		return false
 	}
-	return screen.Showing(ctx, r.Lookup, r.Records, d.Host, s) != s.Conversation
+	return screen.Showing(ctx, r.Lookup, r.Records, c.Host, s) != s.Conversation
 }
+
+// trackTurn records what the event says about the agent's turn, and reports whether the agent would see mail now.
+func (c *hookCall) trackTurn(ctx context.Context) (showsMail bool) {
+	c.turn = c.ForTurns()
+	c.turn.EndsTurn = c.Event.Continues
+	c.turn.NoLastWords = c.NoLastWords
+	c.turn.NotifiedName = c.NotifiedName
+
+	showsMail, err := c.registry.Turns.BeforeMail(ctx, c.inbox, c.turn, c.session)
+	c.warn(err)
+	return showsMail
+}
+
+// takeReceipts finds out what has become of the mail of earlier outputs. What was lost goes back to the inbox, so the
+// pull of this very hook can deliver it again. What the inbox cannot take back becomes c.due.
+func (c *hookCall) takeReceipts(ctx context.Context) {
+	r, s := c.registry, c.session
+	if !savesMail(s) || c.Input.Subagent {
+		return
+	}
+	m := c.moment()
+	if m.Occasion == receipts.InTurn && (c.Host.Sessions.RollsBackTurns || !r.Records.HasOpenMail(s)) {
+		return // nearly all hooks end here
+	}
+	if len(r.Records.SavedMail(s)) == 0 {
+		return
+	}
+
+	c.saved = r.settle(ctx, c.inbox, s, m)
+	c.due = r.stillDue(ctx, c.inbox, &c.Hook, s, c.saved.Due())
+	if c.Event.Continues && (!c.due.Wakes(nil) || c.isPaused()) {
+		c.due = nil
+	}
+}
+
+// tell prints the session's mail, after the greeting, the hint and the note about its jobs where those are due.
+func (c *hookCall) tell(ctx context.Context) error {
+	r, s := c.registry, c.session
+	greeting := c.greeting()
+	if greeting != "" {
+		r.noteGreeting(ctx, s)
+	}
+	unwatched, hint := c.unwatchedHint()
+
+	if err := c.print(ctx, greeting+hint); err != nil {
+		return err
+	}
+
+	c.result.Greeted = greeting != ""
+	c.result.Noted = c.jobNote.text() != ""
+	c.forgetReturned(ctx)
+	if hint != "" {
+		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
+	}
+	return nil
+}
+
+// comesToRest reports whether the session's own turn ends with this hook, since nothing that was printed continues it.
+func (c *hookCall) comesToRest() bool {
+	return c.Event.Continues && !c.Input.Subagent && !c.result.ContinuesTurn()
+}
+
+// remindOfOpenWork tells an agent that is about to rest of the jobs and questions that it has left open.
+func (c *hookCall) remindOfOpenWork(ctx context.Context) error {
+	c.jobNote = c.reviewJobsAtTurnEnd(ctx)
+	err := c.writeText("", "")
+	c.result.Noted = c.jobNote.text() != "" && err == nil
+	return err
+}
+
+// record stores what the agent has been told, and the session's state after the hook.
+func (c *hookCall) record(ctx context.Context) {
+	r, s := c.registry, c.session
+	var told sessionjobs.Worker
+	if c.result.Noted {
+		told = c.jobNote.worker
+	}
+	if c.result.Noted && !c.result.Delivered { // otherwise the note was saved with the mail
+		r.saveJobNote(ctx, s, c.jobNote, c.printing())
+	}
+	r.afterTelling(ctx, s, told, max(c.turn.PromptOrigin(s), c.origin))
+
+	before := *s
+	s.RecordHook(time.Now(), c.event(), c.result)
+	r.Turns.AfterMail(c.turn, &before, s, c.origin)
+	r.Records.Touch(s)
+}
+
+// tendBackground starts the background processes that the session lacks.
+func (c *hookCall) tendBackground(ctx context.Context) {
+	c.warn(c.registry.tendInHook(ctx, &c.Hook, c.session, c.Event.Continues))
+}
+
+// warn shows and records an error after which the hook goes on. It does nothing for nil.
+func (c *hookCall) warn(err error) {
+	if err != nil {
+		c.Note("%v", err)
+		c.registry.Records.RecordEvent(errorEvent(c.session.Name, "hook", err))
+	}
+}
+
+// event describes the hook's event for the rules.
+func (c *hookCall) event() rules.HookEvent {
+	return rules.HookEvent{SessionStart: c.isSessionStart(), UserTyped: c.Input.Typed, TurnEnd: c.Event.Continues}
+}
+
+func (c *hookCall) isSessionStart() bool {
+	return c.Event.Name != "" && c.Event.Name == c.Host.Sessions.StartEvent
+}
+
+// isPaused reports whether a pause keeps mail from continuing the session's turn.
+func (c *hookCall) isPaused() bool { return !c.registry.pausedUntil(c.session, time.Now()).IsZero() }
 
 // mayRunOffScreen reports whether the host can run the session's conversation off the screen, so that
 // its mail may have to be repeated in another conversation.
-func (d *Delivery) mayRunOffScreen(s *Record) bool {
-	return s.MayRunOffScreen(d.Host.Sessions.Detached)
-}
-
-// greeting returns the text that introduces tundish to the agent, or "" if none is due. It is due
-// at the start of a conversation, or with the next prompt if the agent has missed it (SES-5).
-func (r *Registry) greeting(d *Delivery, s *Record) string {
-	if !s.NeedsGreeting(d.event(), d.Host.Sessions.StartEvent != "") || d.expectsOnlyMail(s) {
-		return ""
-	}
-	isWatched := slices.Contains(s.Recipes, inbox.WatchQueue) && s.UnwatchedServer(d.Servers) == ""
-	return d.Host.Greet(host.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: isWatched})
-}
-
-// unwatchedHint returns the line that tells the agent how its server would be watched, if that is due.
-func (d *Delivery) unwatchedHint(s *Record) (server, hint string) {
-	server = s.ServerToMention(d.event(), d.Servers)
-	if !forges.IsValidServerName(server) || d.Input.Subagent || d.expectsOnlyMail(s) {
-		return "", ""
-	}
-	return server, "tundish does not watch " + server + ", so its builds and reviews do not reach you. Your user can change that: " +
-		forges.HowToWatch(d.Pull.Program, server) + ".\n"
-}
-
-// expectsOnlyMail reports whether a program of the user's runs the hook, and not the host.
-func (d *Delivery) expectsOnlyMail(s *Record) bool {
-	mayBeUsersProgram := !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended
-	return mayBeUsersProgram && !process.OfHost(d.Host, s.Process).Is(d.Host)
-}
-
-// welcome returns a line that shows the user how to send mail to a new session. It returns "" if
-// the session's name or role has had mail before (SETUP-10).
-func welcome(ctx context.Context, in *app.Internal, program string, s *Record) (string, error) {
-	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.Role, s.Name)); had || err != nil {
-		return "", err
-	}
-	return "This session gets the mail of " + s.Name + ". To see it work, run in another terminal: " + program + " send " + s.Name + " hello", nil
-}
+func (c *hookCall) mayRunOffScreen() bool { return c.session.MayRunOffScreen(c.Host.Sessions.Detached) }

@@ -90,15 +90,15 @@ func errorEvent(name, part string, err error) history.Event {
 }
 
 // occasion returns the reason with which the history records what a hook has printed.
-func (d *Delivery) occasion() string {
+func (c *hookCall) occasion() string {
 	switch {
-	case d.Input.Notice:
+	case c.Input.Notice:
 		return history.WithNotice
-	case d.isSessionStart():
+	case c.isSessionStart():
 		return history.AtStart
-	case d.Input.Typed:
+	case c.Input.Typed:
 		return history.WithPrompt
-	case d.Event.Continues:
+	case c.Event.Continues:
 		return history.AtTurnEnd
 	}
 	return history.InTurn

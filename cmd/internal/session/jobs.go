@@ -114,46 +114,48 @@ func (r *Registry) reviewWorker(ctx context.Context, in *app.Internal, s *Record
 
 // reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
 // After an error, the hook still has half of its time to deliver mail.
-func (r *Registry) reviewJobs(ctx context.Context, in *app.Internal, d *Delivery, s *Record, state sessionjobs.State) jobNote {
+func (c *hookCall) reviewJobs(ctx context.Context, state sessionjobs.State) jobNote {
+	r, s := c.registry, c.session
 	worker := r.Records.Worker(s)
 	if len(worker.Held) > 0 || worker.Has(sessionjobs.NeedsNudge) || state == sessionjobs.AtRest {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
 		var err error
-		worker, err = r.reviewWorker(ctx, in, s, state)
-		r.warn(d, s, err)
+		worker, err = r.reviewWorker(ctx, c.inbox, s, state)
+		c.warn(err)
 	}
 
 	occasion := sessionjobs.InTurn
 	switch {
-	case d.Input.Subagent, len(worker.Held)+len(worker.Gone)+len(worker.Questions) == 0:
+	case c.Input.Subagent, len(worker.Held)+len(worker.Gone)+len(worker.Questions) == 0:
 		return jobNote{}
-	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
+	case c.Event.Continues && c.isPaused():
 		return jobNote{}
-	case d.Event.Continues:
+	case c.Event.Continues:
 		occasion = sessionjobs.AtTurnEnd
-	case d.isSessionStart():
+	case c.isSessionStart():
 		occasion = sessionjobs.AfterBreak
 	}
-	return jobNote{worker: worker, occasion: occasion, name: s.Name, program: d.Pull.Program}
+	return jobNote{worker: worker, occasion: occasion, name: s.Name, program: c.Pull.Program}
 }
 
 // reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
 // wait, so a session without one has come to rest in any case.
-func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Internal, d *Delivery, s *Record) jobNote {
-	worker, err := r.dropSettledQuestions(ctx, in, s, r.Records.Worker(s))
-	r.warn(d, s, err)
-	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
+func (c *hookCall) reviewJobsAtTurnEnd(ctx context.Context) jobNote {
+	r, s := c.registry, c.session
+	worker, err := r.dropSettledQuestions(ctx, c.inbox, s, r.Records.Worker(s))
+	c.warn(err)
+	if !worker.HasWork() || c.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
 		return jobNote{}
 	}
 	if !s.WakingOff && r.Records.HadWaiter(s) {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
-		if isWaiting, err := r.isWaiting(ctx, in, &d.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
+		if isWaiting, err := r.isWaiting(ctx, c.inbox, &c.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
 			return jobNote{}
 		}
 	}
-	return r.reviewJobs(ctx, in, d, s, sessionjobs.AtRest)
+	return c.reviewJobs(ctx, sessionjobs.AtRest)
 }
 
 // waitsInterval is the time between two looks of a waiter at what its idle session waits for.

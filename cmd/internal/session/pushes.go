@@ -93,19 +93,20 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnConti
 // followPushes records where the session has worked since the previous hook, finds its pushes, and
 // subscribes it to the pushed branches that have news. It uses at most half of the hook's remaining
 // time. If the poller runs, followPushes leaves to it whatever can wait for its next round.
-func (r *Registry) followPushes(ctx context.Context, in *app.Internal, d *Delivery, s *Record) error {
+func (c *hookCall) followPushes(ctx context.Context) error {
+	r, in, s := c.registry, c.inbox, c.session
 	if len(s.Recipes) == 0 {
 		return nil
 	}
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	call, err := r.recordWork(ctx, &d.Hook, s, !d.Event.Continues)
-	betweenTurns := d.Input.IsPrompt() || d.Event.Continues
+	call, err := r.recordWork(ctx, &c.Hook, s, !c.Event.Continues)
+	betweenTurns := c.Input.IsPrompt() || c.Event.Continues
 	if call == nil && !betweenTurns && !s.HasPushes {
 		return err
 	}
 
-	polled := d.Launch.Program != "" && s.Polled() && r.PollerPID() != 0
+	polled := c.Launch.Program != "" && s.Polled() && r.PollerPID() != 0
 	if call != nil {
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
 	} else if betweenTurns {

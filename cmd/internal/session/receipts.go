@@ -17,28 +17,29 @@ import (
 // This file gathers the facts by which package receipts judges saved mail.
 
 // moment describes a hook for the rules of receipts.
-func (d *Delivery) moment(s *Record) receipts.Moment {
+func (c *hookCall) moment() receipts.Moment {
+	s := c.session
 	m := receipts.Moment{Now: time.Now(), Transcript: s.Transcript}
 	switch {
-	case d.isSessionStart() && d.Input.Source == "compact":
+	case c.isSessionStart() && c.Input.Source == "compact":
 		m.Occasion = receipts.AtCompaction
 		return m
-	case d.isSessionStart():
+	case c.isSessionStart():
 		m.Occasion = receipts.AtResume
 		return m
-	case d.Event.Continues:
+	case c.Event.Continues:
 		m.Occasion = receipts.AtTurnEnd
-	case d.Input.IsPrompt():
+	case c.Input.IsPrompt():
 		m.Occasion = receipts.AtPrompt
-		m.IsTyped = d.Input.Typed
-		m.IsWakeUp = d.Input.HoldsMail
-		m.IsNewTurn = d.Host.Sessions.PromptsBeginTurns
+		m.IsTyped = c.Input.Typed
+		m.IsWakeUp = c.Input.HoldsMail
+		m.IsNewTurn = c.Host.Sessions.PromptsBeginTurns
 	default:
 		m.Occasion = receipts.InTurn
 	}
 
-	m.Turn = d.Input.Turn
-	if d.Host.Sessions.PromptsBeginTurns && s.Transcript != "" { // the hooks alone would doubt all mail of an interrupted turn
+	m.Turn = c.Input.Turn
+	if c.Host.Sessions.PromptsBeginTurns && s.Transcript != "" { // the hooks alone would doubt all mail of an interrupted turn
 		m.Turn = receipts.UnnamedTurn
 	}
 	return m
@@ -111,26 +112,6 @@ func (r *Registry) settleIfChanged(ctx context.Context, in *app.Internal, s *Rec
 // Neither is a host that shows a dialog, because it submits a pending wake-up when that closes (RCPT-3.4).
 func (r *Registry) mayBeAtWork(s *Record) bool {
 	return s.Headless || r.traces.Activity(s).InTurn || r.traces.IsOccupiedAfterStop(s)
-}
-
-// takeReceipts settles the saved mail in a hook, and notes in d what that hook must do about it.
-func (r *Registry) takeReceipts(ctx context.Context, in *app.Internal, d *Delivery, s *Record) {
-	if !savesMail(s) || d.Input.Subagent {
-		return
-	}
-	m := d.moment(s)
-	if m.Occasion == receipts.InTurn && (d.Host.Sessions.RollsBackTurns || !r.Records.HasOpenMail(s)) {
-		return // nearly all hooks end here
-	}
-	if len(r.Records.SavedMail(s)) == 0 {
-		return
-	}
-
-	d.saved = r.settle(ctx, in, s, m)
-	d.due = r.stillDue(ctx, in, &d.Hook, s, d.saved.Due())
-	if d.Event.Continues && (!d.due.Wakes(nil) || !r.pausedUntil(s, m.Now).IsZero()) {
-		d.due = nil
-	}
 }
 
 // isAboutToFindLoss reports whether some mail will count as lost as soon as the session has rested. A wake-up waits for

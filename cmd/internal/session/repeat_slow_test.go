@@ -63,9 +63,9 @@ func TestOvertakenMailWithASlowFilterHoldsUpNoOtherMail(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		var out strings.Builder
-		hook := Delivery{Hook: c.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes, Program: "tundish"}, Out: &out, Note: t.Logf}
+		hook := PullHook{Hook: c.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes, Program: "tundish"}, Out: &out, Note: t.Logf}
 		hook.Event, _ = hook.Host.Event("UserPromptSubmit")
-		_, err = d.Deliver(ctx, in, &hook)
+		_, err = d.Deliver(ctx, in, hook)
 		d.must(err)
 
 		d.has(out.String(), "tundish show 1")

@@ -55,14 +55,14 @@ func newPrinting(agentHost host.Host, s *Record) receipts.Printing {
 }
 
 // printing is newPrinting for a hook. A subagent gives no receipt, and neither does a host that names no turns.
-func (d *Delivery) printing(s *Record) receipts.Printing {
-	printing := newPrinting(d.Host, s)
-	printing.Turn = d.moment(s).Turn
-	printing.IsReceived = d.Input.Subagent || printing.Turn == "" && !d.isSessionStart()
-	printing.IsDetached = d.mayRunOffScreen(s)
-	printing.MayBeUnseen = printing.IsDetached && !d.Input.Typed
+func (c *hookCall) printing() receipts.Printing {
+	printing := newPrinting(c.Host, c.session)
+	printing.Turn = c.moment().Turn
+	printing.IsReceived = c.Input.Subagent || printing.Turn == "" && !c.isSessionStart()
+	printing.IsDetached = c.mayRunOffScreen()
+	printing.MayBeUnseen = printing.IsDetached && !c.Input.Typed
 
-	if becomesPrompt := d.Event.Continues && d.Host.Sessions.PromptsBeginTurns; becomesPrompt {
+	if becomesPrompt := c.Event.Continues && c.Host.Sessions.PromptsBeginTurns; becomesPrompt {
 		printing.Turn = ""
 		printing.AwaitsTurn = true
 	}

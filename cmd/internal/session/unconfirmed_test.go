@@ -44,11 +44,11 @@ func TestAPluginIsToldWhichItemsItHasGot(t *testing.T) {
 	w.send(name, "letter")
 
 	notes := ""
-	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes}, Out: io.Discard}
+	d := PullHook{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes}, Out: io.Discard}
 	d.Note = func(format string, args ...any) { notes += fmt.Sprintf(format+";", args...) }
 	d.Event, _ = d.Host.Event("chat.message")
 	d.Input.ListsItems = true
-	pulled, err := w.Deliver(t.Context(), w.inbox, &d)
+	pulled, err := w.Deliver(t.Context(), w.inbox, d)
 	if err != nil || pulled.Delivered != 2 || notes != "delivered item 2;" {
 		t.Errorf("of %d items, it is told %q (%v)", pulled.Delivered, notes, err)
 	}

@@ -136,7 +136,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	_, err = withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Internal) (app.Pulled, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		hook.NotifiedName = settings.Notify.As
-		pulled, err := env.Sessions().Deliver(ctx, in, &session.Delivery{
+		pulled, err := env.Sessions().Deliver(ctx, in, session.PullHook{
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Servers: settings.Watch.Hosts, Out: env.Out, Note: env.Note,
 			NoLastWords: settings.NoLastWords,
 		})
