@@ -32,6 +32,9 @@ type Event struct {
 	Opens bool
 	// AboutSubagent is true if the event is about a subagent (HOOK-3).
 	AboutSubagent bool
+	// MayBeSubagent is true if subagents run the hook too, and its input does not say so. The hook then
+	// records the session's work, but leaves the mail to a later event (HOOK-3.2).
+	MayBeSubagent bool
 	// Hooked is true if init installs a hook for the event.
 	Hooked bool
 	// UserLine is a line that the user sees with a hook's output, but the model does not. Only the hosts

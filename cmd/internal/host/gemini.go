@@ -8,7 +8,7 @@ func Gemini() Host {
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Hooked: true},
 			{Name: "BeforeAgent", Form: Envelope, Hooked: true},
-			{Name: "AfterTool", Form: Envelope, Hooked: true},
+			{Name: "AfterTool", Form: Envelope, MayBeSubagent: true, Hooked: true},
 			{Name: "AfterAgent", Form: Deny, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{

@@ -34,8 +34,10 @@ type Input struct {
 	Turn     string     // the host's id of the turn
 	WakeMail []Headline // the mail with which a waiter has begun this turn
 
+	// TakesNoText is true if the agent might never see the hook's output, as after Esc.
+	TakesNoText bool
+
 	// A plugin of tundish sets these.
-	TakesNoText      bool    // it would drop any output, as after Esc
 	ListsItems       bool    // it reads the ids of the delivered items from standard error
 	UnconfirmedItems []int64 // it has passed these to its host, and has not seen them stored
 

@@ -129,6 +129,9 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if !ok {
 		return skipPull(cmd.Context(), env, &hook, limit, why)
 	}
+	if event.MayBeSubagent && !f.subagents {
+		hook.Input.TakesNoText = true
+	}
 
 	if mayBeginTurnOrSession(h, event, hook.Input) {
 		env.PutOnShellPath(h)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -25,6 +26,7 @@ func (gemini) events() []event {
 		{name: "BeforeAgent", when: atPrompt, like: "BeforeAgent"},
 		{name: "AfterTool", when: atTool, like: "AfterTool"},
 		{name: "AfterAgent", when: atStop, like: "AfterAgent"},
+		{name: "subagent", when: inChild},
 	}
 }
 
@@ -53,7 +55,20 @@ func (gemini) tool(name string, args object) call {
 	return call{name: "mcp_tundish_" + name, args: args}
 }
 
-func (g gemini) only(r *run, e event) { r.onlyHook(g.settings(r), e) }
+// only keeps all hooks for a subagent. The hook after a tool delivers only with --subagents (HOOK-3.2).
+func (g gemini) only(r *run, e event) {
+	if e.when == inChild {
+		return
+	}
+	r.onlyHook(g.settings(r), e)
+	if e.when == atTool {
+		r.write(g.settings(r), strings.ReplaceAll(r.read(g.settings(r)), " --hook gemini", " --hook gemini --subagents"))
+	}
+}
+
+func (gemini) errand() call {
+	return call{name: "invoke_agent", args: object{"agent_name": "generalist", "prompt": errand + ": run pwd"}}
+}
 
 func (gemini) command(r *run, _ event) process {
 	return process{
@@ -87,7 +102,9 @@ func readGenerate(body []byte) (q question, err error) {
 	err = json.Unmarshal(body, &asked)
 	q = question{Tools: len(asked.Tools) > 0, Length: len(asked.Contents)}
 	for _, c := range asked.Contents[:min(2, len(asked.Contents))] {
-		q.User += string(c.Parts)
+		if c.Role == "user" {
+			q.User += string(c.Parts)
+		}
 	}
 	return q, err
 }

@@ -25,7 +25,7 @@ type agent interface {
 	command(r *run, e event) process // a session with one prompt
 }
 
-// A parent is a host whose hooks can tell a subagent from the agent.
+// A parent is a host whose subagents must get no mail.
 type parent interface {
 	errand() call // a call of a subagent
 }
@@ -105,10 +105,11 @@ func planned(h agent, e event) plan {
 		}
 	case always:
 	}
-	return plan{ // an ack takes one more request
-		letters: []letter{{first, 1}, {second, 3}, {third, 5}}, before: []string{first},
-		steps: []step{{arrive: second, calls: two}, {arrive: third}},
+	letters := []letter{{first, 1}, {second, 3}, {third, 5}} // an ack takes one more request
+	if h == (gemini{}) {
+		letters = []letter{{first, 1}, {second, 4}, {third, 4}} // it gets no mail after a tool
 	}
+	return plan{letters: letters, before: []string{first}, steps: []step{{arrive: second, calls: two}, {arrive: third}}}
 }
 
 // TestHosts is the table of `make hosts`: in each host and at each event the mail is
