@@ -14,7 +14,11 @@ import (
 // Plan is what one call of init will change.
 type Plan struct {
 	Request Request
-	Hosts   []*HostPlan // empty if a removal has found nothing
+	Hosts   []*HostPlan // empty if a removal has found nothing, or all hosts are refused
+
+	// Refusals has an error for each host that the hooks would harm (SETUP-6.12). Hosts includes such
+	// a host only in a preview.
+	Refusals []error
 
 	deps Deps
 }
@@ -41,6 +45,10 @@ func NewPlan(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(plan.Hosts) == 0 {
+		return plan, nil
+	}
+
 	for _, p := range plan.Hosts {
 		if !request.Remove {
 			if err := plan.planHooks(p); err != nil {
@@ -90,7 +98,7 @@ func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 	}
 
 	plan := &Plan{Request: request, deps: deps}
-	for _, h := range hosts {
+	for _, h := range plan.withoutRefused(ctx, hosts) {
 		p := &HostPlan{Host: h, Before: h.Check(request.Place, settings.Expected{})}
 		if request.Remove {
 			p.Changes, err = plan.planRemoval(h)
@@ -103,6 +111,23 @@ func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 		plan.Hosts = append(plan.Hosts, p)
 	}
 	return plan, nil
+}
+
+// withoutRefused returns the hosts to plan for, and adds the reasons for leaving out others to Refusals.
+func (plan *Plan) withoutRefused(ctx context.Context, hosts []settings.Settings) (accepted []settings.Settings) {
+	if plan.Request.Remove {
+		return hosts
+	}
+	for _, h := range hosts {
+		refusal := h.RefuseVersion(ctx)
+		if refusal != nil {
+			plan.Refusals = append(plan.Refusals, refusal)
+		}
+		if refusal == nil || plan.Request.Preview {
+			accepted = append(accepted, h)
+		}
+	}
+	return accepted
 }
 
 // planRemoval plans --remove for one host (SETUP-5). If the request names a role, it fails if an

@@ -68,6 +68,9 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 	if err != nil {
 		return q, err
 	}
+	if len(plan.Hosts) == 0 {
+		return q, nil
+	}
 	if _, _, err := deps.Database.Configuration(); err != nil && r.NamesSessions() && !r.Preview {
 		return q, err // Apply could not create the database
 	}

@@ -44,13 +44,40 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if len(plan.Hosts) == 0 {
+
+	switch {
+	case len(plan.Hosts) == 0 && c.request.Remove:
 		c.env.Print("no host has a hook of tundish\n")
 		return nil
-	}
-	if c.request.Preview {
+	case c.request.Preview:
+		c.noteRefusals(plan.Refusals)
 		return c.preview(plan)
+	case len(plan.Hosts) > 0:
+		if err := c.apply(ctx, plan); err != nil {
+			return err
+		}
 	}
+	return c.failIfRefused(plan.Refusals)
+}
+
+// failIfRefused reports the hosts that init has left out, and returns an error if there are any.
+func (c *initCall) failIfRefused(refusals []error) error {
+	if len(refusals) == 0 {
+		return nil
+	}
+	last := len(refusals) - 1
+	c.noteRefusals(refusals[:last])
+	return refusals[last]
+}
+
+func (c *initCall) noteRefusals(refusals []error) {
+	for _, refusal := range refusals {
+		c.env.Note("%v", refusal)
+	}
+}
+
+// apply confirms, makes and reports the changes of a plan.
+func (c *initCall) apply(ctx context.Context, plan *setup.Plan) error {
 	if err := c.confirm(plan); err != nil {
 		return err
 	}

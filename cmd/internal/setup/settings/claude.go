@@ -23,8 +23,11 @@ func claudeCode() Settings {
 		permissions:   claudePermissions(),
 		instructions:  ownInstructionFile("CLAUDE_CONFIG_DIR", ".claude", "rules/tundish.md"),
 		plugin:        pluginSupport{enabledID: claudePluginID, removeCommand: "claude plugin uninstall", mayUseGitBash: true},
-		versions:      versionRange{needs: []need{{since: "2.1.163", without: "it drops the mail that arrives at the end of a turn"}}},
 		checkSwitches: checkClaudeSwitches,
+		versions: versionRange{needs: []need{{
+			since: "2.1.163", preventsHarm: true,
+			without: "it drops some mail, and may ignore a settings file that has tundish's hooks, including your deny rules",
+		}}},
 	}.withJSONHooks(jsonHooks{groups: true, typed: true, rewake: true, direct: win.Is})
 }
 

@@ -36,7 +36,7 @@ func copilot() Settings {
 		optionalEvent: "userPromptSubmitted",
 		permissions:   permissionRules{byHand: "Copilot can only allow all of tundish: copilot --allow-tool 'shell(tundish:*)'"},
 		instructions:  ownInstructionFile("COPILOT_HOME", ".copilot", "instructions/tundish.instructions.md"),
-		versions:      versionRange{needs: []need{{since: "1.0.65", without: "it drops the mail that arrives with a prompt"}}},
+		versions:      versionRange{needs: []need{{since: "1.0.65", preventsHarm: true, without: "it drops the mail that arrives with a prompt"}}},
 		checkSwitches: checkCopilotSwitches,
 	}.withJSONHooks(jsonHooks{version: true, typed: true, needsEventFlag: true, commandKeys: shells, timeoutKey: "timeoutSec"})
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
@@ -30,6 +31,9 @@ type need struct {
 	since     string // the first version that has it
 	without   string // what happens in earlier versions
 	forWaking bool   // it matters only if mail wakes sessions
+
+	// preventsHarm is true if earlier versions lose mail or settings once they have the hooks.
+	preventsHarm bool
 }
 
 // CheckVersion returns a finding if the host on the PATH cannot run the hooks (SETUP-6.7). wakes is true if
@@ -40,6 +44,20 @@ func (s Settings) CheckVersion(ctx context.Context, wakes bool) []Finding {
 		return nil
 	}
 	return s.versions.check(s.Title, s.installedVersion(ctx), wakes)
+}
+
+// RefuseVersion returns an error if the hooks would do harm in the host on the PATH (SETUP-6.12). Like
+// CheckVersion, it starts that program, and accepts one whose version it cannot read.
+func (s Settings) RefuseVersion(ctx context.Context) error {
+	vital := versionRange{needs: slices.DeleteFunc(slices.Clone(s.versions.needs), func(n need) bool { return !n.preventsHarm })}
+	if len(vital.needs) == 0 {
+		return nil
+	}
+	found := vital.check(s.Title, s.installedVersion(ctx), false)
+	if len(found) == 0 {
+		return nil
+	}
+	return &domain.Error{Code: domain.IO, Text: found[0].What + "; init writes nothing for it", Remedy: found[0].Remedy + ", and try again"}
 }
 
 // installedVersion returns the version that the host's program prints, such as 1.2.3, or "".
