@@ -64,7 +64,7 @@ func (t *Tail) LastLines(count int) []string {
 // EndsInMidLine reports whether the last line lacks its newline.
 func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kept)-1] != '\n' }
 
-// Censor returns an excerpt of the output without the passwords of URLs, or a placeholder if it or the end of the
+// Censor returns an excerpt of the output with its passwords masked, or a placeholder if it or the end of the
 // output contains a secret.
 func (t *Tail) Censor(excerpt string) string {
 	if t.endShowsSecret() || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
