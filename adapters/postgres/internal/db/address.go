@@ -1,6 +1,7 @@
 package db
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -104,6 +105,7 @@ func invalidAddress(text, remedy string) error {
 // parseConfig builds the pgx configuration for an address. Unless the user has chosen an sslmode, a
 // server on another machine must present a valid certificate for its name (PG-13).
 func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
+	u.Path = cmp.Or(u.Path, "/") // without a host and a path, String omits the //, by which pgx recognizes a URL
 	read := func() (*pgx.ConnConfig, error) {
 		u.RawQuery = encodeParameters(query)
 		config, err := pgx.ParseConfig(u.String())

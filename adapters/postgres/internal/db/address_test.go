@@ -58,3 +58,18 @@ func TestFallbackHostsMustProveTheirNames(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRV-1.1
+func TestAddressNeedsNoSlashBeforeItsParameters(t *testing.T) {
+	for _, text := range []string{
+		"postgresql://?host=db.example&dbname=shop&user=olga", "postgres://olga@?host=db.example&dbname=shop", "postgres://olga@db.example?dbname=shop",
+	} {
+		at, err := parseAddress(text)
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		if c := at.config; c.Host != "db.example" || c.Database != "shop" || c.User != "olga" {
+			t.Errorf("%s: the host is %q, the database %q and the user %q", text, c.Host, c.Database, c.User)
+		}
+	}
+}
