@@ -15,7 +15,6 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
-	"unicode"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -92,6 +91,9 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	case absent && path == "":
 		return Config{}, nil
 	case absent:
+		if err := address.CheckSpelling(path, file); err != nil {
+			return Config{}, &domain.Error{Code: domain.Invalid, Text: "the configuration cannot be read", Err: err}
+		}
 		return Config{}, &domain.Error{
 			Code: domain.Invalid, Text: "the configuration cannot be read: " + file + " does not exist", Remedy: "create it, or name none to use the default one",
 		}
@@ -153,8 +155,6 @@ func readFile(path string) ([]byte, fs.FileMode, error) {
 // databasePath checks and resolves the value of the key database, if it is a path (CFG-3).
 func databasePath(text, file string, home func() (string, error)) (string, error) {
 	switch {
-	case address.CheckPath(text) != nil:
-		return "", address.CheckPath(text)
 	case text == "":
 		return "", errors.New("the path is empty; name a file, or leave the key out")
 	case strings.HasPrefix(text, ":memory:"):
@@ -164,45 +164,29 @@ func databasePath(text, file string, home func() (string, error)) (string, error
 	case text == "~":
 		return "", errors.New("~ is a folder; name a file, such as ~/tundish.db")
 	}
-	return resolvePath(text, file, home)
+
+	path, err := locate(text, file, home)
+	if err != nil {
+		return "", err
+	}
+	return path, address.CheckPath(text, path)
 }
 
-// resolvePath resolves a path that is written in the configuration file. It expands ~/, and takes a
-// relative path as relative to the file's folder.
+// resolvePath checks and resolves the path of any other file that the configuration names.
 func resolvePath(text, file string, home func() (string, error)) (string, error) {
-	switch {
-	case strings.HasPrefix(text, "~/"):
+	path, err := locate(text, file, home)
+	if err != nil {
+		return "", err
+	}
+	return path, address.CheckSpelling(text, path)
+}
+
+// locate returns the file to which a path in the configuration file leads. It expands ~/, and takes a
+// relative path as relative to the file's folder.
+func locate(text, file string, home func() (string, error)) (string, error) {
+	if strings.HasPrefix(text, "~/") || filepath.IsAbs(text) {
 		return UnderHome(text, home)
-	case Unexpanded(text) != nil:
-		return "", Unexpanded(text)
-	case filepath.IsAbs(text):
-		return text, nil
 	}
 	folder, _ := filepath.Split(file)
 	return syspath.Join(folder, text), nil
-}
-
-// Unexpanded returns an error for a path with a part that only a shell would expand, such as $HOME
-// or ~ann. Taken literally, that part would become the name of a folder. tundish does not expand
-// it, because a hook has a different environment than the user's shell, and would open a different
-// database (CFG-3).
-func Unexpanded(path string) error {
-	for i, part := range strings.Split(filepath.ToSlash(path), "/") {
-		isTildeName := len(part) > 1 && part[0] == '~'
-		isUsersHome := isTildeName && i == 0 && part != path // ~ann/…, but not a file named ~ann
-		if startsWithShellVariable(part) || isUsersHome {
-			return fmt.Errorf("%s is not expanded; write the folder's own path, or ~/ for your home folder", part)
-		}
-	}
-	return nil
-}
-
-// startsWithShellVariable reports whether a name begins like $NAME or ${NAME}.
-func startsWithShellVariable(name string) bool {
-	if len(name) < 2 || name[0] != '$' {
-		return false
-	}
-	c := name[1]
-	isLetter := c <= unicode.MaxASCII && unicode.IsLetter(rune(c))
-	return c == '{' || c == '_' || isLetter
 }

@@ -234,10 +234,10 @@ func TestDatabasePathIsResolvedFromHomeOrTheFile(t *testing.T) {
 // Rules: CFG-3.4
 func TestPathsThatOnlyAShellExpandsAreRefused(t *testing.T) {
 	for path, want := range map[string]string{
-		"$HOME/t.db": "$HOME", "/srv/${USER}/t.db": "${USER}", "mail/$_x": "$_x", "~ann/t.db": "~ann",
+		"$HOME/t.db": "$HOME", "/srv/${USER}/t.db": "${USER}", "mail/$_x": "$_x", "~ann/t.db": "~ann", "~/$APP/t.db": "$APP",
 	} {
-		_, err := databasePath(path, "/etc/c.yml", nil)
-		if err == nil || !strings.HasPrefix(err.Error(), want+" is not expanded; ") {
+		_, err := databasePath(path, "/etc/c.yml", func() (string, error) { return "/home/ann", nil })
+		if err == nil || !strings.HasPrefix(err.Error(), want+" is not expanded in the path ") {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

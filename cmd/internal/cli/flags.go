@@ -5,9 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
@@ -59,17 +57,13 @@ func checkDatabase(label, database string) error {
 	switch {
 	case address.Is(database):
 		return address.Check(database)
-	case address.CheckPath(database) != nil:
-		return address.CheckPath(database)
 	case database == "~":
 		return Usage("name a file, such as ~/tundish.db", "%s ~ is a folder", label)
 	case strings.HasPrefix(database, ":memory:"):
 		return Usage("name a file", "%s %s is an in-memory database, which would be lost when the command ends", label, database)
 	}
-	if err := config.Unexpanded(database); err != nil {
-		return &domain.Error{Code: domain.Invalid, Text: label + " " + database, Err: err}
-	}
-	return nil
+	path, _ := UnderHome(database) // a command that needs the database reports a missing home folder
+	return address.CheckPath(database, path)
 }
 
 // checkGlobals validates the flags that every command has, and applies --now.

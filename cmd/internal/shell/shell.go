@@ -97,15 +97,15 @@ func JoinWithHome(home string, words []string) string {
 }
 
 // Call returns a tundish command line for use in a message. flags are global flags such as --db,
-// and come first; words are the command and its arguments. If a flag holds the address of a
-// database server, the user name in it is hidden.
+// and come first; words are the command and its arguments. The address of a database server
+// keeps its user, so that the line works when it is pasted, but never a password (SRV-1.5).
 func Call(flags []string, words ...string) string { return CallAt("tundish", flags, words...) }
 
 // CallAt is like Call, but begins the line with program, such as the result of [ProgramBeside].
 func CallAt(program string, flags []string, words ...string) string {
 	line := []string{program}
 	for _, flag := range flags {
-		line = append(line, address.Shown(flag))
+		line = append(line, address.WithoutPassword(flag))
 	}
 	return Join(append(line, moveDashedOperands(words)...)...)
 }

@@ -16,3 +16,13 @@ func TestWordsThatBashOrZshWouldChangeAreQuoted(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRV-1.5
+func TestCallKeepsTheUserOfAnAddressButNotItsPassword(t *testing.T) {
+	const want = "tundish --db 'postgres://olga@db/mail?schema=team' ack 7"
+	for _, database := range []string{"postgres://olga@db/mail?schema=team", "postgres://olga:s3cret@db/mail?schema=team"} {
+		if got := Call([]string{"--db", database}, "ack", "7"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -10,6 +10,10 @@ import (
 // CutPassword splits an address into its password, which may be empty, and the rest. The rest has
 // passed [Check], so it may be shown and stored (SRV-1).
 func CutPassword(text string) (rest, password string, err error) {
+	if err := checkEnds(text); err != nil { // before the end is cut off with the password
+		return "", "", err
+	}
+
 	kind, rest, _ := strings.Cut(text, "://")
 	place, query, _ := strings.Cut(rest, "?")
 	if strings.Contains(place, ":") && queryContainsHost(query) {
@@ -44,6 +48,20 @@ func CutPassword(text string) (rest, password string, err error) {
 	return rest, cmp.Or(decoded, password), nil
 }
 
+// WithoutPassword returns a path or an address as it was given, for a suggested command, but without any
+// password (SRV-1.5). Of an address that cannot be used, it returns only the scheme.
+func WithoutPassword(text string) string {
+	if !Is(text) {
+		return Hide(text)
+	}
+	rest, _, err := CutPassword(text)
+	if err != nil {
+		scheme, _, _ := strings.Cut(text, "://")
+		return scheme + "://…"
+	}
+	return rest
+}
+
 // queryContainsHost reports whether a URL's query contains @HOST/DATABASE. That suggests that the ?
 // before the query is really part of a password. Parameters that name files are skipped, because a
 // path can look like @HOST/DATABASE too.
@@ -67,41 +85,6 @@ func hasBareWord(text string) bool {
 func ambiguousPasswordError() error {
 	return invalidError("the password in the address of the database cannot be separated from the rest of the address",
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
-}
-
-// CheckPath returns an error if a database path is really a mistyped address, a connection string,
-// or a command pasted from a hosting provider, such as psql 'postgres://…'. A password in such a
-// text would otherwise end up in the name of a file.
-func CheckPath(path string) error {
-	if err := CheckFileURI(path); err != nil {
-		return err
-	}
-	path = strings.ToLower(path)
-	has := func(mark string) bool { return strings.Contains(path, mark) }
-	mistyped := strings.HasPrefix(path, "postgres") && has(":") && has("@")
-	containsAddress := has("postgres://") || has("postgresql://")
-	if mistyped || containsAddress || has("password=") {
-		return invalidError("the database is neither a path nor an address", "write only the address, which looks like "+exampleAddress)
-	}
-	if keyword := connectionKeyword(path); keyword != "" {
-		return invalidError("the database has "+keyword+"=, so it is a connection string and not a path", "write it as "+exampleAddress+", or begin the path with ./")
-	}
-	return nil
-}
-
-// connectionKeyword returns the first keyword of a connection string such as "host=db dbname=shop",
-// or "" if text is not such a string.
-func connectionKeyword(text string) string {
-	if first, _, _ := strings.Cut(text, "="); strings.Contains(first, "/") {
-		return ""
-	}
-	for field := range strings.FieldsSeq(strings.ReplaceAll(text, " =", "=")) {
-		keyword, _, found := strings.Cut(field, "=")
-		if found && slices.Contains([]string{"host", "hostaddr", "port", "dbname", "database", "user", "service"}, keyword) {
-			return keyword
-		}
-	}
-	return ""
 }
 
 // Hide returns a message with an ellipsis in place of anything that may be the password of a

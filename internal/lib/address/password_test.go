@@ -22,6 +22,23 @@ func TestCutPasswordSeparatesItFromTheAddress(t *testing.T) {
 	}
 }
 
+// Rules: SRV-1.5
+func TestWithoutPasswordKeepsEverythingElse(t *testing.T) {
+	for text, want := range map[string]string{
+		"postgres://olga@db/mail?schema=a%20b&user=olga": "postgres://olga@db/mail?schema=a%20b&user=olga",
+		"/home/olga@corp/12:00.db":                       "/home/olga@corp/12:00.db",
+		"postgres://olga:s3cret@db/mail":                 "postgres://olga@db/mail",
+		"postgres://db/mail?user=olga&password=s3cret":   "postgres://db/mail?user=olga",
+		"postgres://olga:s3?cret@db/mail":                "postgres://…",
+		"postgres://db/mail?sslpassword=s3cret":          "postgres://…",
+		"host=db password=s3cret":                        "host=db password=…",
+	} {
+		if got := WithoutPassword(text); got != want {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
+	}
+}
+
 // An encoded password comes out whole. Any other one is cut out or refused.
 func FuzzCutPassword(f *testing.F) {
 	for _, seed := range []string{"s3cret", "s3?cret", "s3@c?r=et", "3?a=b", "3/x?a=b", "%zz#", "?password="} {
@@ -59,7 +76,7 @@ func TestTyposShowNoPassword(t *testing.T) {
 		"postgres:/olga:s3cret@db/mail": true, "postgresql//olga:s3cret@db/mail": true, "psql 'postgres://db/mail'": true,
 		"postgresql@17/mail.db": false, "/home/olga@corp/12:00.db": false,
 	} {
-		if err := CheckPath(path); (err != nil) != refused {
+		if err := CheckPath(path, path); (err != nil) != refused {
 			t.Errorf("%s: %v", path, err)
 		}
 	}
@@ -71,7 +88,7 @@ func TestConnectionStringIsNoPath(t *testing.T) {
 		"host=db dbname=shop": true, "host=/run/postgresql": true, "sslmode=require dbname = shop": true, "service=shop": true,
 		"./host=db": false, "/data/my user=1/t.db": false, "day=3/t.db": false, "host": false,
 	} {
-		if err := CheckPath(path); (err != nil) != refused {
+		if err := CheckPath(path, path); (err != nil) != refused {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

@@ -14,7 +14,7 @@ func TestSQLiteURIIsNoPath(t *testing.T) {
 		"file:/data/inbox.db": true, "file::memory:?cache=shared": true, "inbox.db?_journal_mode=WAL": true, "/data/inbox.db?x=1&mode=ro": true,
 		"./file:/inbox.db": false, "files/inbox.db": false, "why?.db": false, "a?mode=b.db": false, "_a=b": false,
 	} {
-		if err := cmp.Or(CheckPath(path), CheckDriverOptions(path)); (err != nil) != refused {
+		if err := cmp.Or(CheckPath(path, path), CheckDriverOptions(path)); (err != nil) != refused {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

@@ -30,7 +30,7 @@ func requireFileDatabase(env *cli.Env) error {
 	if err != nil || !address.Is(database) {
 		return err
 	}
-	schema, place := address.Schema(address.Shown(database))
+	schema, place := address.Schema(address.ForAnotherRole(database))
 	pattern := `"` + strings.ReplaceAll(schema, `"`, `""`) + `"` // unquoted, the name would be a pattern that can match other schemas
 	// The restore runs in one transaction, so that the old inbox survives if a statement fails.
 	restore := shell.Join("psql", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-c", "DROP SCHEMA IF EXISTS "+pattern+" CASCADE", "-f", "FILE", place)

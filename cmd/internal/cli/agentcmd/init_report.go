@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // printReport prints what init has changed, and how each host works now.
@@ -234,10 +233,6 @@ func (c *initCall) printRole(o *setup.Outcome) {
 
 // printNextSteps prints what the user must still do before the hook of a role runs.
 func (c *initCall) printNextSteps(o *setup.Outcome) {
-	more := c.env.GlobalFlags()
-	if slices.ContainsFunc(more, func(flag string) bool { return address.Shown(flag) != flag }) {
-		c.env.Note("the agent cannot run the commands in its mail, because they show USER in place of the role; name the database in the configuration, not with --db")
-	}
 	for _, line := range o.Host.ManualSteps(c.request.Place) {
 		c.env.Print("%s\n", line)
 	}
