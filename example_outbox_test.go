@@ -21,7 +21,7 @@ func ExampleInbox_Outbox_chat() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	box, err := tundish.Open(ctx, tundish.Options{})
+	box, err := tundish.Open(ctx, tundish.Options{UserInbox: true})
 	if err != nil {
 		log.Panic(err)
 	}

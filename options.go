@@ -13,12 +13,16 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Options select the inbox to open. The zero value selects the one that the tundish command uses.
-// A service usually sets Database and NoConfig.
+// Options select the inbox to open. Set at least one of Database, UserInbox and Config. A service
+// usually sets Database and NoConfig.
 type Options struct {
 	// Database is the path of a file, or an address such as postgres://user:password@host/database.
-	// The default is the database of the configuration.
+	// It takes precedence over the database of the configuration. Open refuses an empty Database
+	// unless UserInbox or Config is set, because it often comes from a variable that is not set.
 	Database string
+	// UserInbox lets an empty Database select the user's own inbox, which the tundish command and the
+	// user's agents use.
+	UserInbox bool
 	// Config is the path of the configuration file, which also sets the retention limits of queues.
 	// The default is the user's configuration file, if there is one.
 	Config string
@@ -71,6 +75,9 @@ func (o Options) check() error {
 		return domain.Invalidf("set only one of them", "Options.NoConfig is set, but Config is %q", o.Config)
 	case o.NoConfig && o.Database == "":
 		return domain.Invalidf("name the inbox's file or server", "Options.NoConfig is set, but Database is empty")
+	case o.Database == "" && o.Config == "" && !o.UserInbox:
+		return domain.Invalidf("set it to a path or a PostgreSQL URL, or set Options.UserInbox to open the inbox that the tundish command uses",
+			"Options.Database is empty")
 	case o.Retention == nil:
 		return nil
 	}

@@ -56,7 +56,7 @@ func equal[T comparable](t *testing.T, what string, got, want T) {
 // Rules: LIB-9.1
 func TestPrivateInboxHasNeitherTheUsersLimitsNorRoutes(t *testing.T) {
 	home, _ := configureUser(t, "queues: {q: {max_items: 1}}\noutbox: {routes: [{deliver: 'no receiver'}]}\n")
-	users := must(tundish.OpenWithHome(t.Context(), tundish.Options{}, home))
+	users := must(tundish.OpenWithHome(t.Context(), tundish.Options{UserInbox: true}, home))
 	defer users.Close()
 	equal(t, "the user's queue", publishAll(users, "q", "1", "2"), "2")
 	_, err := users.Outbox(outbox.Options{})
@@ -74,14 +74,60 @@ func TestOpenRefusesBadOptions(t *testing.T) {
 	for cause, o := range map[string]tundish.Options{
 		"Database is empty": {NoConfig: true},
 		"but Config is":     {NoConfig: true, Config: config},
-		"name is empty":     {Retention: &tundish.Retention{"": {}}},
-		"MaxItems:-1":       {Retention: &tundish.Retention{"q": {MaxItems: -1}}},
-		"MaxAge:-1s":        {Retention: &tundish.Retention{"q": {MaxAge: -time.Second}}},
-		"MaxAge of 60ns":    {Retention: &tundish.Retention{"q": {MaxAge: 60}}},
+		"name is empty":     {UserInbox: true, Retention: &tundish.Retention{"": {}}},
+		"MaxItems:-1":       {UserInbox: true, Retention: &tundish.Retention{"q": {MaxItems: -1}}},
+		"MaxAge:-1s":        {UserInbox: true, Retention: &tundish.Retention{"q": {MaxAge: -time.Second}}},
+		"MaxAge of 60ns":    {UserInbox: true, Retention: &tundish.Retention{"q": {MaxAge: 60}}},
 	} {
 		if _, err := tundish.OpenWithHome(t.Context(), o, home); !errors.Is(err, domain.ErrInvalid) || !strings.Contains(err.Error(), cause) {
 			t.Errorf("%s: got %v", cause, err)
 		}
+	}
+}
+
+// Rules: LIB-5.4
+func TestEmptyDatabaseNeedsUserInboxOrAConfiguration(t *testing.T) {
+	home, config := configureUser(t, "database: own.db\n")
+	_, err := tundish.OpenWithHome(t.Context(), tundish.Options{}, home)
+	if !errors.Is(err, domain.ErrInvalid) || !strings.Contains(err.Error(), "Options.UserInbox") {
+		t.Errorf("the zero value: got %v", err)
+	}
+	_, err = tundish.OpenWithHome(t.Context(), tundish.Options{UserInbox: true, NoConfig: true}, home)
+	equal(t, "UserInbox without the configuration that names it", domain.CodeOf(err), domain.Invalid)
+
+	publish := func(o tundish.Options, payload string) (kept string) {
+		box := must(tundish.OpenWithHome(t.Context(), o, home))
+		defer box.Close()
+		return publishAll(box, "q", payload)
+	}
+	equal(t, "the user's inbox", publish(tundish.Options{UserInbox: true}, "1"), "1")
+	equal(t, "the inbox of a named configuration", publish(tundish.Options{Config: config}, "2"), "1 2")
+	equal(t, "a Database beside UserInbox", publish(tundish.Options{UserInbox: true, Database: "~/other.db"}, "3"), "3")
+}
+
+// Rules: CFG-3.4, CFG-3.7
+func TestOpenRefusesAMisspelledDatabaseUnlessItExists(t *testing.T) {
+	home := t.TempDir()
+	t.Chdir(t.TempDir())
+	for database, cause := range map[string]string{
+		`"/data/jobs.db"`:                   "begins and ends with a quotation mark",
+		"~/jobs.db\n":                       "ends with white space",
+		"$HOME/jobs.db":                     "$HOME is not expanded",
+		"'postgres://app:s3cret@/shop'":     "begins and ends with a quotation mark",
+		"postgres:///shop?password=s3cret ": "ends with white space",
+	} {
+		_, err := tundish.OpenWithHome(t.Context(), tundish.Options{Database: database}, home)
+		if !errors.Is(err, domain.ErrInvalid) || !strings.Contains(err.Error(), cause) || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%q: got %v", database, err)
+		}
+	}
+	equal(t, "stray files", len(must(os.ReadDir(".")))+len(must(os.ReadDir(home))), 0)
+
+	check(os.WriteFile(filepath.Join(home, "$odd'"), nil, 0o600))
+	for _, database := range []string{"~/$odd'", "my jobs/ann's.db"} {
+		box := must(tundish.OpenWithHome(t.Context(), tundish.Options{Database: database}, home))
+		equal(t, database, publishAll(box, "q", "1"), "1")
+		check(box.Close())
 	}
 }
 
@@ -145,7 +191,7 @@ func TestOpenLogsAnIgnoredVariableUnlessTheDatabaseIsNamed(t *testing.T) {
 	t.Setenv("TUNDISH_DB", "scratch.db")
 	for database, want := range map[string]int{"": 1, "~/named.db": 0} {
 		var log bytes.Buffer
-		options := tundish.Options{Database: database, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		options := tundish.Options{Database: database, UserInbox: true, Log: slog.New(slog.NewTextHandler(&log, nil))}
 		check(must(tundish.OpenWithHome(t.Context(), options, t.TempDir())).Close())
 		equal(t, log.String(), strings.Count(log.String(), "TUNDISH_DB"), want)
 	}
