@@ -13,43 +13,7 @@ type upgradeStep struct {
 }
 
 // upgradeSteps excuses the breaks since the last release. Each release empties it.
-var upgradeSteps = []upgradeStep{
-	{quote: "`Ask: true`", names: []string{"app/outbox.RetryOptions.Ask"}, edits: []string{"Ask: true, ", ""}},
-	{quote: "Define `Capabilities`, and set the field", names: []string{
-		"ports/storage.Clocked", "ports/storage.Clocked.Clock", "ports/storage.Operated", "ports/storage.Watched",
-		"ports/storage.Watched.Watch",
-	}},
-	{quote: "embed only `Reader` or `Writer`", names: []string{
-		"ports/storage.AckRemover", "ports/storage.AckRemover.RemoveAck", "ports/storage.ArchiveReader",
-		"ports/storage.ArchiveWriter", "ports/storage.EndedLeaseReader",
-		"ports/storage.EndedLeaseReader.EndedLeases", "ports/storage.StateWriter", "ports/storage.SubscribedReader",
-		"ports/storage.SubscribedReader.SubscribedInstead",
-	}},
-	{quote: "`RemoveState` of a `Writer` variadic", names: []string{
-		"ports/storage.BulkWriter", "ports/storage.BulkWriter.PutAcks", "ports/storage.BulkWriter.PutDedupes",
-		"ports/storage.BulkWriter.PutLeases", "ports/storage.ClaimWriter.PutAck",
-		"ports/storage.DedupeWriter.PutDedupe", "ports/storage.LeaseWriter.PutLease",
-		"ports/storage.StateWriter.RemoveState",
-	}},
-	{quote: "add the methods that the compiler lists", names: []string{
-		"ports/storage.ClaimReader", "ports/storage.ClaimWriter", "ports/storage.LeaseReader",
-		"ports/storage.PublishReader", "ports/storage.PublishWriter", "ports/storage.Reader",
-		"ports/storage.ScheduleReader", "ports/storage.ScheduleWriter", "ports/storage.SubscriptionReader",
-		"ports/storage.Writer",
-	}},
-	{quote: "Delete `ViewArchive` and `UpdateArchive`", names: []string{
-		"ports/storage.Archive", "ports/storage.Archive.UpdateArchive", "ports/storage.Archive.ViewArchive",
-	}},
-	{quote: "return them from `Remote`", names: []string{
-		"ports/storage.BindingPairReader", "ports/storage.BindingPairReader.BoundByBoth", "ports/storage.BulkReader",
-		"ports/storage.BulkReader.DedupesOf", "ports/storage.BulkReader.Heads", "ports/storage.BulkReader.Upcoming",
-	}},
-	{quote: "embed `storage.NoOutbox`", names: []string{"ports/storage.Store"}},
-	{quote: "add `Capabilities`, which may return the zero value, and `DueLanesOf`", names: []string{
-		"ports/storage.Outbox", "ports/storage.OutboxReader", "ports/porttest.OutboxStore",
-	}},
-	{quote: "a method `IgnoresTime`", names: []string{"ports.Matcher"}},
-}
+var upgradeSteps = []upgradeStep{}
 
 func TestEachBreakHasAnUpgradeStep(t *testing.T) {
 	guide := edition{}.read(t, "docs/guides/upgrading.md")

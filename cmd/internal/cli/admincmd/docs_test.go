@@ -48,7 +48,7 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first":   "read Security (tundish docs security) first",
-		"[the\nsteps](upgrading.md#from-0130)": "the\nsteps (see \"From 0.13.0\" in tundish docs upgrading)",
+		"[the\nsteps](upgrading.md#from-0140)": "the\nsteps (see \"From 0.14.0\" in tundish docs upgrading)",
 		"[its recipes](go.md#recipes)":         "its recipes (tundish docs go)",
 		"[Rules](../rules.md#the-outbox)":      "Rules (docs/rules.md in the repository)",
 		"![The page](../web.png)":              "Picture: The page (docs/web.png in the repository)",
