@@ -35,11 +35,14 @@ type Event struct {
 // Memory is what all machines share about a source. It is stored as JSON, and is zero before the first
 // successful run.
 type Memory struct {
-	// Known has the hash of each id that is not new. The value says since when the id is missing, and is 0 while it
+	// Known has the hash of each id that was seen. The value says since when the id is missing, and is 0 while it
 	// is listed. After a successful run of a command, Known is not nil.
 	Known map[string]int64 `json:"known,omitzero"`
 	// Backlog is a hash of the new ids for which the last message had no room. It is empty if there were none.
 	Backlog string `json:"backlog,omitzero"`
+	// Listings says how the events with those ids looked. It is empty if the entry has no id, because the whole event is
+	// then its id, and in a memory that a release before 0.15.0 has stored.
+	Listings []Listing `json:"listings,omitzero"`
 
 	Timer    periodic.Progress `json:"timer,omitzero"`
 	Every    int64             `json:"every,omitzero"`     // the interval by which Timer.Due was set
@@ -61,18 +64,21 @@ func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 	}
 
 	isBaseline := s.OnlyNew && m.Known == nil
+	query, earlier := s.query(), s.listingsIn(m)
 	known := make(map[string]int64, len(listed))
 	var news batch
+	var seen []Event
 	var sent, left []string
 	for _, event := range listed {
 		id := hash(event.ID)
-		_, wasKnown := m.Known[id]
 		_, isRepeated := known[id]
 		switch {
-		case wasKnown || isRepeated || isBaseline:
-			known[id] = 0
+		case isRepeated:
+		case isBaseline || earlier.recognize(query, event):
+			known[id], seen = 0, append(seen, event)
 		case news.add(event):
-			known[id], sent = 0, append(sent, id)
+			known[id], seen = 0, append(seen, event)
+			sent = append(sent, id)
 		default:
 			left = append(left, id)
 		}
@@ -80,7 +86,10 @@ func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 
 	isBacklog := m.Backlog != "" && m.Backlog == hashOfSet(slices.Concat(sent, left))
 	addMissing(known, m.Known, now)
-	m.Known, m.Backlog = known, hashOfSet(left)
+	m.Known, m.Backlog, m.Listings = known, hashOfSet(left), nil
+	if s.ID != "" {
+		m.Listings = earlier.after(query, seen, known)
+	}
 	return Plan{Memory: m, Message: news.message(s.Text), IsBacklog: isBacklog}
 }
 
