@@ -34,7 +34,8 @@ func (b Briefing) String() (text string) {
 			b.list(Doubt{Kind: Staged}, "Git ignores these files, but they were staged. They will not be committed while git ignores them. If one belongs in git, as a test fixture does, change .gitignore so that git no longer ignores that file. Otherwise do nothing.") +
 			b.list(Doubt{Kind: Staged, WasIgnored: true}, "Git ignores these files, but they were staged. They will not be committed, whatever you do, because git already ignored them or their folders earlier. Leave them ignored. If one belongs in git, say that the user must commit it.") +
 			b.list(Doubt{Kind: Uncovered, WasIgnored: true}, "Git ignored these files or their folders earlier, and no longer does. They will not be committed, whatever you do. Add them to .gitignore, so that nobody commits them by accident. The exception is a file that the job is meant to bring into git: do not ignore that, and say that the user must commit it.") +
-			b.list(Doubt{Kind: Namesake}, "These files are new. Each has the name of an ignored file that has vanished, or seems to be that file under a new name. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
+			b.list(Doubt{Kind: Lookalike, IsCopy: true}, "These files are copies of ignored files. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore; if git already tracks that file, ignoring it has no effect, so take the secrets out of it instead. If it belongs in git as it is, you need not do anything.") +
+			b.list(Doubt{Kind: Lookalike}, "These files are new. Each has the name of an ignored file that has vanished, or seems to be that file under a new name. They will be committed unless git ignores them. If one holds secrets or local data, add it to .gitignore. If it is source code, it may simply stay, and you need not do anything.")
 	}
 	if b.WasCutOff {
 		text += "\n\nThe last attempt was cut off. Whatever it has changed is still in the folder. Look at that first, and then finish the job."
@@ -42,21 +43,24 @@ func (b Briefing) String() (text string) {
 	return text
 }
 
-// list returns a paragraph about the doubts that are like one, or "". It omits no namesake, because silence commits those.
+// list returns a paragraph about the doubts that are like one, or "". It omits no lookalike, because silence commits those.
 func (b Briefing) list(like Doubt, explanation string) string {
-	doubts := slices.DeleteFunc(OfKind(like.Kind, b.Doubts), func(doubt Doubt) bool { return doubt.WasIgnored != like.WasIgnored })
+	isUnlike := func(doubt Doubt) bool { return doubt.WasIgnored != like.WasIgnored || doubt.IsCopy != like.IsCopy }
+	doubts := slices.DeleteFunc(OfKind(like.Kind, b.Doubts), isUnlike)
 	if len(doubts) == 0 {
 		return ""
 	}
 
 	text := "\n\n" + explanation
 	for i, doubt := range doubts {
-		if i == maxListedDoubts && doubt.Kind != Namesake {
+		if i == maxListedDoubts && doubt.Kind != Lookalike {
 			return text + fmt.Sprintf("\n- and %d more", len(doubts)-i)
 		}
 		text += fmt.Sprintf("\n- %q", doubt.Path)
 		switch {
-		case doubt.Kind == Namesake:
+		case doubt.IsCopy:
+			text += fmt.Sprintf(" (a copy of %q)", doubt.Origin)
+		case doubt.Kind == Lookalike:
 			text += fmt.Sprintf(" (%q has vanished)", doubt.Origin)
 		case doubt.Origin != "" && !IsWithin(doubt.Path, SetOf([]string{doubt.Origin})):
 			text += fmt.Sprintf(" (it or its folder has moved here from %q)", doubt.Origin)

@@ -41,7 +41,8 @@ func TestEachFileIsListedUnderItsKindOfDoubt(t *testing.T) {
 		{Doubt{Path: ".env", Kind: Uncovered, Origin: ".env", WasIgnored: true}, uncovered, `- ".env"`},
 		{Doubt{Path: "keys/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "keys/a"`},
 		{Doubt{Path: "certs/a", Kind: Uncovered, Origin: "keys", WasIgnored: true}, uncovered, `- "certs/a" (it or its folder has moved here from "keys")`},
-		{Doubt{Path: "src/a", Kind: Namesake, Origin: "draft/a"}, namesake, `- "src/a" ("draft/a" has vanished)`},
+		{Doubt{Path: "src/a", Kind: Lookalike, Origin: "draft/a"}, namesake, `- "src/a" ("draft/a" has vanished)`},
+		{Doubt{Path: "a.bak", Kind: Lookalike, Origin: "a", IsCopy: true}, "copies of ignored files", `- "a.bak" (a copy of "a")`},
 	} {
 		paragraphs := strings.Split(Briefing{Doubts: []Doubt{c.doubt}}.String(), "\n\n")[3:]
 		explanation, line, _ := strings.Cut(paragraphs[0], "\n")
@@ -53,7 +54,7 @@ func TestEachFileIsListedUnderItsKindOfDoubt(t *testing.T) {
 
 // Rules: WORK-8.18
 func TestTheRequestSaysWhoCommitsAndWhyARenamedFileIsListed(t *testing.T) {
-	text := Briefing{Doubts: []Doubt{{Path: "dev.env", Kind: Namesake, Origin: ".env"}}}.String()
+	text := Briefing{Doubts: []Doubt{{Path: "dev.env", Kind: Lookalike, Origin: ".env"}}}.String()
 	for _, want := range []string{
 		"committed for you, so do not stage or commit anything yourself", "do not delete them",
 		"has the name of an ignored file that has vanished", "that file under a new name",
@@ -66,7 +67,7 @@ func TestTheRequestSaysWhoCommitsAndWhyARenamedFileIsListed(t *testing.T) {
 
 // Rules: WORK-8.18
 func TestOnlyFilesThatStayOutAreCounted(t *testing.T) {
-	for kind, lastLine := range map[DoubtKind]string{Staged: "- and 2 more", Uncovered: "- and 2 more", Namesake: `- "51" ("" has vanished)`} {
+	for kind, lastLine := range map[DoubtKind]string{Staged: "- and 2 more", Uncovered: "- and 2 more", Lookalike: `- "51" ("" has vanished)`} {
 		var briefing Briefing
 		for i := range maxListedDoubts + 2 {
 			briefing.Doubts = append(briefing.Doubts, Doubt{Path: fmt.Sprint(i), Kind: kind, WasIgnored: kind == Uncovered})

@@ -10,7 +10,8 @@ import (
 type Doubt struct {
 	Path       string
 	Kind       DoubtKind
-	Origin     string // the ignored path from which it has moved, or whose name it has; empty for none
+	Origin     string // the ignored path from which it has moved, or whose bytes or name it has; empty for none
+	IsCopy     bool   // it is a lookalike by its bytes, and not by its name
 	WasIgnored bool   // when the job began or after an answer, so that no further answer brings it into git
 }
 
@@ -21,26 +22,36 @@ type DoubtKind uint8
 const (
 	Staged    DoubtKind = iota + 1 // git ignores it, but it was staged
 	Uncovered                      // git ignored it, and no longer does
-	Namesake                       // it is new, and has the name of an ignored file that has vanished
+	Lookalike                      // it has the bytes of an ignored file, or is new and has the name of one that has vanished
 )
 
-// doubtAbout decides which kind of doubt there is about a file. Only the one that rests on a name ends with an answer.
+// doubtAbout decides which kind of doubt there is about a file. Only that about a lookalike ends with an answer.
 func (b Baseline) doubtAbout(change Change) Doubt {
 	_, isSkipped := b.skipped[change.Path]
-	_, wasNamesake := b.namesakes[change.MovedFrom]
-	vanished := cmp.Or(b.namesakes[change.MovedFrom], b.namesakes[change.Path], change.NamesakeOf)
-	hasLeftIgnoredPath := change.MovedFrom != "" && !wasNamesake
-	doubt := Doubt{Path: change.Path, Origin: change.MovedFrom, WasIgnored: hasLeftIgnoredPath || IsWithin(change.Path, b.ignored)}
+	_, wasLookalike := b.lookalikes[change.MovedFrom]
+	hasLeftIgnoredPath := change.MovedFrom != "" && !wasLookalike
+	hasIgnoredPath := b.ignored[change.Path] || IsWithin(change.Path, b.ignored) && !change.WasTracked
+	resemblance := b.resemblanceOf(change)
+	mayBeLookalike := change.IsNew() || wasLookalike || resemblance.IsCopy && !change.IsDeleted
+
+	doubt := Doubt{Path: change.Path, Origin: change.MovedFrom, WasIgnored: hasLeftIgnoredPath || hasIgnoredPath}
 	switch {
 	case change.IsUsers || isSkipped:
 	case change.IsIgnored:
 		doubt.Kind = Staged
 	case doubt.WasIgnored:
 		doubt.Kind = Uncovered
-	case (change.IsNew() || wasNamesake) && vanished != "" && !b.answered[change.Path]:
-		doubt.Kind, doubt.Origin = Namesake, vanished
+	case mayBeLookalike && resemblance.Origin != "" && !b.answered[change.Path]:
+		doubt.Kind, doubt.Origin, doubt.IsCopy = Lookalike, resemblance.Origin, resemblance.IsCopy
 	}
 	return doubt
+}
+
+// resemblanceOf returns a doubt whose Origin and IsCopy say which ignored file a change resembles, if any. What the
+// runner has seen earlier comes first, because the job may have moved or edited the file since.
+func (b Baseline) resemblanceOf(change Change) Doubt {
+	present := Doubt{Origin: cmp.Or(change.CopyOf, change.NamesakeOf), IsCopy: change.CopyOf != ""}
+	return cmp.Or(b.lookalikes[change.MovedFrom], b.lookalikes[change.Path], present)
 }
 
 // Doubts returns those about the files in the folder, in the order of their paths. earlier is its last result for the
@@ -71,17 +82,17 @@ func (b Baseline) Answered(asked []Doubt) Baseline {
 	return b
 }
 
-// Remembering returns the baseline after a look at the folder. A namesake stays one until the agent answers, and a file
+// Remembering returns the baseline after a look at the folder. A lookalike stays one until the agent answers, and a file
 // that git ignores after the answer counts as ignored from the start, because a repair may revert .gitignore.
 func (b Baseline) Remembering(doubts []Doubt, ignoredNow map[string]bool) Baseline {
-	b.ignored, b.namesakes = maps.Clone(b.ignored), maps.Clone(b.namesakes)
-	for _, doubt := range OfKind(Namesake, doubts) {
-		b.namesakes[doubt.Path] = doubt.Origin
+	b.ignored, b.lookalikes = maps.Clone(b.ignored), maps.Clone(b.lookalikes)
+	for _, doubt := range OfKind(Lookalike, doubts) {
+		b.lookalikes[doubt.Path] = doubt
 	}
 	for name := range b.answered {
 		if IsWithin(name, ignoredNow) {
 			b.ignored[name] = true
-			delete(b.namesakes, name)
+			delete(b.lookalikes, name)
 		}
 	}
 	return b

@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
-// Rules: WORK-8.7, WORK-8.18
+// Rules: WORK-8.7, WORK-8.18, WORK-8.20
 func TestWhichDoubtThereIsAboutAFile(t *testing.T) {
 	type facts struct {
 		change     Change
@@ -48,9 +48,21 @@ func TestWhichDoubtThereIsAboutAFile(t *testing.T) {
 	row("it has moved", Doubt{Path: "a", Kind: Uncovered, Origin: ".env", WasIgnored: true}, func(f *facts) { f.change = Change{Path: "a", MovedFrom: ".env"} })
 
 	row = table.Of(t, facts{change: Change{Path: "a", NamesakeOf: "old/a"}}, doubtOf)
-	row("it has the name of a vanished file", Doubt{Path: "a", Kind: Namesake, Origin: "old/a"}, nil)
+	row("it has the name of a vanished file", Doubt{Path: "a", Kind: Lookalike, Origin: "old/a"}, nil)
 	row("the agent has left it so", Doubt{}, func(f *facts) { f.isAnswered = true })
 	row("it is not new", Doubt{}, func(f *facts) { f.change.Old = Entry{Object: "abc"} })
+
+	copied := Doubt{Path: "a", Kind: Lookalike, Origin: ".env", IsCopy: true}
+	row = table.Of(t, facts{change: Change{Path: "a", CopyOf: ".env"}}, doubtOf)
+	row("it has the bytes of an ignored file", copied, nil)
+	row("it is a namesake too", copied, func(f *facts) { f.change.NamesakeOf = "old/a" })
+	row("it has overwritten a tracked file", copied, func(f *facts) { f.change.Old = Entry{Object: "abc"} })
+	row("the agent has left it so", Doubt{}, func(f *facts) { f.isAnswered = true })
+
+	row = table.Of(t, facts{change: Change{Path: "cache/a", WasTracked: true}}, doubtOf)
+	row("a tracked file has moved into an ignored folder, and has an exception", Doubt{}, nil)
+	row("it has no exception yet", Doubt{Path: "cache/a", Kind: Staged}, func(f *facts) { f.change.IsIgnored = true })
+	row("it has replaced an ignored file", uncovered, func(f *facts) { f.change.Path = ".env" })
 }
 
 // Rules: WORK-8.18
@@ -101,7 +113,7 @@ func TestWhatIsRememberedOfANamesake(t *testing.T) {
 		last       Change
 	}
 	row := table.Of(t, facts{last: Change{Path: "a"}}, func(f facts) DoubtKind {
-		baseline := firstBaseline().Remembering([]Doubt{{Path: "a", Kind: Namesake, Origin: "old/a"}}, nil)
+		baseline := firstBaseline().Remembering([]Doubt{{Path: "a", Kind: Lookalike, Origin: "old/a"}}, nil)
 		if f.isAnswered {
 			baseline = baseline.Answered([]Doubt{{Path: "a"}})
 		}
@@ -110,11 +122,19 @@ func TestWhatIsRememberedOfANamesake(t *testing.T) {
 	moved := Change{Path: "b", MovedFrom: "a"}
 	ignore := func(f *facts) { f.isAnswered, f.ignored = true, []string{"a"} }
 
-	row("nobody has answered", Namesake, nil)
-	row("an attempt that crashed has ignored it", Namesake, func(f *facts) { f.ignored = []string{"a"} })
-	row("it has moved", Namesake, func(f *facts) { f.last = moved })
-	row("it has replaced a tracked file", Namesake, func(f *facts) { f.last = Change{Path: "b", MovedFrom: "a", Old: Entry{Object: "abc"}} })
+	row("nobody has answered", Lookalike, nil)
+	row("an attempt that crashed has ignored it", Lookalike, func(f *facts) { f.ignored = []string{"a"} })
+	row("it has moved", Lookalike, func(f *facts) { f.last = moved })
+	row("it has replaced a tracked file", Lookalike, func(f *facts) { f.last = Change{Path: "b", MovedFrom: "a", Old: Entry{Object: "abc"}} })
 	row("the agent has left it so", 0, func(f *facts) { f.isAnswered = true })
 	row("the agent has ignored it", Uncovered, ignore)
 	row("the agent has ignored it, and it has moved", Uncovered, func(f *facts) { ignore(f); f.last = moved })
+}
+
+// Rules: WORK-8.18, WORK-8.20
+func TestACopyOverATrackedFileStaysInDoubtUntilItIsRemoved(t *testing.T) {
+	baseline := firstBaseline().Remembering([]Doubt{{Path: "a", Kind: Lookalike, Origin: ".env", IsCopy: true}}, nil)
+	row := table.Of(t, Change{Path: "a", Old: Entry{Object: "abc"}}, baseline.isSpared)
+	row("it was edited since", true, nil)
+	row("it was removed", false, func(c *Change) { c.IsDeleted = true })
 }

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"crypto/sha1"
 	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"io/fs"
 	"os"
@@ -101,14 +103,8 @@ func (s *shelter) dropCommitted(changes []commits.Change) {
 
 // objectOf returns the id, of so many digits, that git would give to a file or a link without any conversion.
 func objectOf(file string, digits int) (string, error) {
-	digest := sha1.New()
-	if digits == 2*sha256.Size {
-		digest = sha256.New()
-	}
-
 	if target, err := os.Readlink(file); err == nil {
-		_, _ = fmt.Fprintf(digest, "blob %d\x00%s", len(target), filepath.ToSlash(target))
-		return fmt.Sprintf("%x", digest.Sum(nil)), nil
+		return objectOfBytes([]byte(filepath.ToSlash(target)), digits), nil
 	}
 	content, info, err := openRegular(file)
 	if err != nil {
@@ -116,9 +112,25 @@ func objectOf(file string, digits int) (string, error) {
 	}
 	defer content.Close()
 
-	_, _ = fmt.Fprintf(digest, "blob %d\x00", info.Size())
+	digest := newObjectDigest(info.Size(), digits)
 	_, err = io.Copy(digest, content)
-	return fmt.Sprintf("%x", digest.Sum(nil)), err
+	return hex.EncodeToString(digest.Sum(nil)), err
+}
+
+func objectOfBytes(content []byte, digits int) string {
+	digest := newObjectDigest(int64(len(content)), digits)
+	_, _ = digest.Write(content) // a hash never fails
+	return hex.EncodeToString(digest.Sum(nil))
+}
+
+// newObjectDigest returns a hash that gives the id of a file of some size, once it has been given the file's bytes.
+func newObjectDigest(size int64, digits int) hash.Hash {
+	digest := sha1.New()
+	if digits == 2*sha256.Size {
+		digest = sha256.New()
+	}
+	_, _ = fmt.Fprintf(digest, "blob %d\x00", size)
+	return digest
 }
 
 // close removes the folders that are empty. It returns the shelter's, or "" if that is among them.
