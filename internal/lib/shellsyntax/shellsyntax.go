@@ -37,11 +37,12 @@ func Problem(words []string) string {
 
 // isShellSyntax reports whether an argument has an operator or an expansion. In the middle of a word, an operator
 // counts only after a plain name or path, because options' values, addresses and JSON have those characters too.
+// ">=" is a comparison, as in a version bound, and never a redirection.
 func isShellSyntax(word string) bool {
 	const (
-		leadingOperator  = `^([0-9&]?>|<[^>]*$|\||&$)`
+		leadingOperator  = `^([0-9&]?>([^=]|$)|<[^>]*$|\||&$)`
 		trailingOperator = `^\S*(\||&&)$|^[^=\s]*;$` // a list of settings may end in a semicolon
-		operatorInWord   = `^[\pL\pN_./-]+(\||>|&&|;[^=]*$)`
+		operatorInWord   = `^[\pL\pN_./-]+(\||>([^=]|$)|&&|;[^=]*$)`
 		home             = `^~(/|$)`
 		expansion        = "^`" + `|\$(\(|\{?[A-Z_]{2})|(^|=)\$\{?[a-z]`
 	)

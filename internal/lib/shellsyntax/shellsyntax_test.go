@@ -16,6 +16,8 @@ func TestOnlyShellSyntaxWithoutAShellGetsAWarning(t *testing.T) {
 		"tee log; b": true, "tee log| b": true, "tee log&& b": true, "a &": true, "a --allow=Read|Write": false, "a text/plain;charset=utf-8": false,
 		"tee log|cat": true, "tee log>x": true, "tee a/log>>x": true, "tee log;cat": true, "tee log&&cat": true, "tee ~": true,
 		"tee -a $log": true, "a --session=${name}": true, `a {"to":"a|b"}`: false, "a http://localhost/a;b|c": false, "a --price=$5": false, "a b~": false,
+		"uv run --with requests>=2 send.py": false, "a --with requests>=2,<3": false, "a --version >=2": false, "a --with requests>2": true,
+		"tee log>": true, "a >": true, "a --with requests>=2 >log": true,
 		"a Server=db;Database=x;": false, "a --delimiter=;": false,
 		"sh -e $HOME/a.sh": true, "sh -c echo $TUNDISH_ENTRY": true, "wc -c $HOME": true, "echo -e $HOME": true,
 	} {
