@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // One POST of the entry as JSON, which names the entry as its key.
@@ -257,4 +258,14 @@ func TestRedirectNamesItsTargetWithoutSecrets(t *testing.T) {
 			t.Errorf("%q: %s", location, text)
 		}
 	}
+}
+
+// Rules: OUT-15.9
+func TestThe503OfATimeoutHandlerLeavesTheOutcomeUnknown(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	stillWorking := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
+	server := httptest.NewServer(http.TimeoutHandler(stillWorking, 11*time.Second, "timeout"))
+	defer server.Close()
+	wantOutcome(t, deliverer(t, server.URL, Options{}).Deliver(t.Context(), mine(sample())), outbox.UnknownOutcome)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -19,15 +18,15 @@ import (
 const maxQuote = 512
 
 // classifyResponse returns the error for a status other than 2xx. It quotes the excerpt of the body,
-// and is classified by [httpsend.MarkByStatus].
-func classifyResponse(response *http.Response, excerpt, safeAddress, token string, now time.Time) error {
+// and is classified by [httpsend.Response.MarkByStatus].
+func classifyResponse(response httpsend.Response, excerpt, safeAddress, token string, now time.Time) error {
 	code := response.StatusCode
 	err := fmt.Errorf("%s answered %s", safeAddress, httpsend.DescribeStatus(code, response.Header, token))
 	isRedirect := code/100 == 3 // its body usually repeats the target, with the query
 	if excerpt != "" && !isRedirect {
 		err = fmt.Errorf("%w: %s", err, excerpt)
 	}
-	return httpsend.MarkByStatus(err, code, response.Header.Get("Retry-After"), now)
+	return response.MarkByStatus(err, now)
 }
 
 // discardAnswer reads the body of a success to its end, because a server that streams an agent's turn

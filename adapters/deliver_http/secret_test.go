@@ -133,7 +133,7 @@ func TestRetryAfterIsSecondsOrADateUpToAnHour(t *testing.T) {
 	}
 	for code, want := range map[int]time.Duration{425: time.Minute, 429: time.Minute, 503: time.Minute, 500: 0, 409: 0, 404: 0} {
 		answer := &http.Response{StatusCode: code, Header: http.Header{"Retry-After": {"60"}}, Body: io.NopCloser(bytes.NewReader(nil))}
-		if _, got := outbox.OutcomeOf(classifyResponse(answer, "", "x", "", now)); got != want {
+		if _, got := outbox.OutcomeOf(classifyResponse(httpsend.Response{Response: answer}, "", "x", "", now)); got != want {
 			t.Errorf("status %d: %v, want %v", code, got, want)
 		}
 	}

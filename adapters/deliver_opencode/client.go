@@ -55,9 +55,8 @@ func newClient(text string, options Options) (client, error) {
 
 // response is an HTTP response whose body has been read.
 type response struct {
-	status int
-	header http.Header
-	body   []byte // up to maxBodyBytes, or until the connection broke
+	httpsend.Response
+	body []byte // up to maxBodyBytes, or until the connection broke
 
 	secrets []string // the request's credentials, which the server may have echoed
 	base    *url.URL // the server's address, whose path may be a secret too
@@ -81,7 +80,7 @@ func (c client) do(ctx context.Context, method, path string, body []byte, timeou
 	}
 	defer raw.Body.Close()
 	content, _ := io.ReadAll(io.LimitReader(raw.Body, maxBodyBytes)) // an incomplete body fails when it is parsed
-	return response{raw.StatusCode, raw.Header, content, secrets, c.base}, nil
+	return response{Response: raw, body: content, secrets: secrets, base: c.base}, nil
 }
 
 // newRequest builds a request. It also returns the secrets in it, which no error may show.

@@ -100,7 +100,8 @@ func TestRetryAfterHeaderIsParsed(t *testing.T) {
 		"7": 7 * time.Second, " 7 ": 7 * time.Second, "0": 0, "-3": 0, "x": 0, "": 0, "99999999999999999999999": time.Hour, "7200": time.Hour,
 		"Tue, 01 Dec 2026 00:01:00 GMT": time.Minute, "Tue, 01 Dec 2020 00:01:00 GMT": 0, "Fri, 01 Jan 2027 00:00:00 GMT": time.Hour,
 	} {
-		a := response{status: 503, header: http.Header{"Retry-After": {value}}}
+		var a response
+		a.Response.Response = &http.Response{StatusCode: 503, Header: http.Header{"Retry-After": {value}}}
 		if _, after := outbox.OutcomeOf(a.classify(now)); after != want {
 			t.Errorf("Retry-After %q: %v, want %v", value, after, want)
 		}
@@ -319,4 +320,20 @@ func TestBadAddressIsRefusedWithoutItsSecret(t *testing.T) {
 			t.Errorf("%q: %q %v", text, got, err)
 		}
 	}
+}
+
+// Rules: OUT-15.9, OUT-15.14
+func TestALate503LeavesTheOutcomeUnknown(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	p := startPeer(t, func(opencode http.Handler) *httptest.Server {
+		return httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPost {
+				time.Sleep(11 * time.Second) // the delay is what is being tested
+			}
+			opencode.ServeHTTP(w, r)
+		}))
+	})
+	p.post = []page{{503, ""}}
+	outcome(t, mustDeliverer(t, p.URL, Options{}).Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
 }

@@ -31,7 +31,7 @@ func (c client) checkMessage(ctx context.Context, session, id string) (messageSt
 	if err != nil {
 		return unknown, err
 	}
-	switch resp.status {
+	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusNotFound:
 		return absent, errors.New("opencode has no such message")
@@ -53,7 +53,7 @@ func (c client) findMessageOfEntry(ctx context.Context, session, entryID string)
 	if err != nil {
 		return unknown, err
 	}
-	if resp.status != http.StatusOK {
+	if resp.StatusCode != http.StatusOK {
 		return unknown, resp.err()
 	}
 

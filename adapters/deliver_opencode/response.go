@@ -15,15 +15,15 @@ import (
 const maxQuote = 300
 
 // classify returns nil for a status of 2xx. Otherwise it returns an error that describes the
-// response, classified by [httpsend.MarkByStatus].
+// response, classified by [httpsend.Response.MarkByStatus].
 func (r response) classify(now time.Time) error {
-	return httpsend.MarkByStatus(r.err(), r.status, r.header.Get("Retry-After"), now)
+	return r.MarkByStatus(r.err(), now)
 }
 
 // err describes the response as an error. It quotes the server's message, unless that contains a
 // secret.
 func (r response) err() error {
-	err := fmt.Errorf("opencode answered %s", httpsend.DescribeStatus(r.status, r.header, r.secrets...))
+	err := fmt.Errorf("opencode answered %s", httpsend.DescribeStatus(r.StatusCode, r.Header, r.secrets...))
 	var body struct {
 		Data struct {
 			Message string `json:"message"`

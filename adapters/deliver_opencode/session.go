@@ -55,7 +55,7 @@ func (c client) getSession(ctx context.Context, id string, checkLease func() err
 		return session{}, outbox.Transient(err)
 	case info.isVersion2():
 		return c.getSessionV2(ctx, id, checkLease)
-	case resp.status == http.StatusOK: // the first request got the web page, which needs no password, so /api/info shows the real problem
+	case resp.StatusCode == http.StatusOK: // the first request got the web page, which needs no password, so /api/info shows the real problem
 		return session{}, info.unexpected("the session")
 	}
 	return session{}, resp.unexpected("the session")
@@ -110,7 +110,7 @@ func (r response) isVersion2() bool {
 // decodeInto decodes the JSON body into result. It returns false if the status is not 200, or if
 // the body cannot be decoded.
 func (r response) decodeInto(result any) bool {
-	return r.status == http.StatusOK && json.Unmarshal(r.body, result) == nil
+	return r.StatusCode == http.StatusOK && json.Unmarshal(r.body, result) == nil
 }
 
 // unexpected returns the error for a response that lacks the expected content, which wanted

@@ -64,7 +64,7 @@ func (c client) switchModel(ctx context.Context, session string, model modelRef,
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	if resp.status != http.StatusNoContent {
+	if resp.StatusCode != http.StatusNoContent {
 		return resp.unexpected("the change of the model")
 	}
 	return nil
@@ -97,7 +97,7 @@ func (c client) checkMessageV2(ctx context.Context, session, id string) (message
 	if err != nil {
 		return unknown, err
 	}
-	if resp.status == http.StatusNotFound {
+	if resp.StatusCode == http.StatusNotFound {
 		return absent, errors.New("opencode has no such message")
 	}
 	if found := (envelope[input]{}); !resp.decodeInto(&found) || found.Data.ID != id {

@@ -4,6 +4,7 @@ package httpsend
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -12,12 +13,25 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
+// slowestRefusal is how long a 503 without Retry-After may take and still prove that the request was not
+// processed. A proxy needs a few seconds to find that its server is down. A later 503 is usually the proxy's
+// timeout, and the server may still be working on the request (OUT-15.9).
+const slowestRefusal = 10 * time.Second
+
+// Response is the response to a request of [Dialer.Do].
+type Response struct {
+	*http.Response
+	Delay time.Duration // from the first byte of the request to the end of the response's header
+}
+
 // MarkByStatus returns nil for a status of 2xx. Otherwise it returns err, which describes the
 // response, marked as transient, pointless or ambiguous according to the status. A status that does
-// not rule out a delivery, such as 408 or 500, is ambiguous. A 4xx status with no special meaning
-// leaves err unmarked, which means "not delivered". RetryAfter is the value of the Retry-After
-// header.
-func MarkByStatus(err error, status int, retryAfter string, now time.Time) error {
+// not rule out a delivery, such as 408, 500 or a late 503, is ambiguous. A 4xx status with no special
+// meaning leaves err unmarked, which means "not delivered".
+func (r Response) MarkByStatus(err error, now time.Time) error {
+	status, retryAfter := r.StatusCode, r.Header.Get("Retry-After")
+	mayBeProxyTimeout := status == http.StatusServiceUnavailable && retryAfter == "" && r.Delay > slowestRefusal
+
 	switch {
 	case status >= 200 && status <= 299:
 		return nil
@@ -25,6 +39,8 @@ func MarkByStatus(err error, status int, retryAfter string, now time.Time) error
 		return outbox.Pointless(err)
 	case status == http.StatusRequestTimeout:
 		return outbox.Ambiguous(err)
+	case mayBeProxyTimeout:
+		return outbox.Ambiguous(fmt.Errorf("after %s, %w", r.Delay.Round(100*time.Millisecond), err))
 	case status == http.StatusTooEarly, status == http.StatusTooManyRequests, status == http.StatusServiceUnavailable:
 		if after := ParseRetryAfter(retryAfter, now); after > 0 {
 			err = &outbox.RetryAfterError{Err: err, After: after}

@@ -32,17 +32,17 @@ type Dialer struct {
 // Each request gets a new connection. If a reused one broke, it would be unknown whether the server
 // has the request, and the transport might send it twice. Do follows no redirects and uses no
 // proxy.
-func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Response, error) {
+func (d Dialer) Do(request *http.Request, beforeSend func() error) (Response, error) {
 	ctx := request.Context()
 	conn, err := d.dial(ctx, request)
 	if err != nil {
-		return nil, &UnsentError{fmt.Errorf("it cannot be reached: %w", err)}
+		return Response{}, &UnsentError{fmt.Errorf("it cannot be reached: %w", err)}
 	}
 	if err := beforeSend(); err != nil {
-		return nil, &UnsentError{errors.Join(err, conn.Close())}
+		return Response{}, &UnsentError{errors.Join(err, conn.Close())}
 	}
 	if ctx.Err() != nil {
-		return nil, &UnsentError{errors.Join(context.Cause(ctx), conn.Close())}
+		return Response{}, &UnsentError{errors.Join(context.Cause(ctx), conn.Close())}
 	}
 
 	useConn := func(context.Context, string, string) (net.Conn, error) { return conn, nil }
@@ -50,18 +50,19 @@ func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Respon
 		DialContext: useConn, DialTLSContext: useConn,
 		DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxHeaderBytes,
 	}
+	began := time.Now()
 	response, err := transport.RoundTrip(request)
 	if err == nil && !conn.maybeSent.Load() {
 		err = errors.Join(errors.New("it responded before the request was sent"), response.Body.Close())
 	}
 	if err == nil {
-		return response, nil
+		return Response{Response: response, Delay: time.Since(began)}, nil
 	}
 	_ = conn.Close() // from now on, nothing is sent
 	if !conn.maybeSent.Load() {
 		err = &UnsentError{err}
 	}
-	return nil, err
+	return Response{}, err
 }
 
 func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, error) {
