@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +27,9 @@ import (
 type heldLog struct {
 	wasDeleted   atomic.Bool // see isLogDeleted; never reset
 	wasAbandoned atomic.Bool // a connection was closed without a checkpoint of the deleted log
+
+	// matchesAt is a change time that the database had while this log certainly belonged to it, in Unix nanoseconds.
+	matchesAt atomic.Int64
 
 	mu      sync.Mutex // guards the fields below
 	holders int        // the connections that have the log open
@@ -77,19 +79,53 @@ func (l *heldLog) release() {
 func (l *heldLog) hasLeftItsPath() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.files, func(side sideFile) bool {
+	for i, side := range l.files {
 		inode, err := platform.Inode(side.path)
-		return errors.Is(err, fs.ErrNotExist) || err == nil && inode != side.inode
-	})
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return true
+		case err != nil || inode == side.inode:
+		case l.isAt(side.path): // on FAT and exFAT, macOS gives a file a new number with its first byte
+			l.files[i].inode = inode
+		default:
+			return true
+		}
+	}
+	return false
+}
+
+// isAt reports whether the open log is the file at path. The caller holds l.mu.
+func (l *heldLog) isAt(path string) bool {
+	if l.file == nil {
+		return false
+	}
+	held, err := l.file.Stat()
+	if err != nil {
+		return false
+	}
+	found, err := os.Stat(path)
+	return err == nil && os.SameFile(held, found)
 }
 
 // removalTime is how long it may take to remove or move all files of a database, in any order.
 const removalTime = 20 * time.Millisecond
 
+// fileClockTick is the longest step of the clock from which Linux takes the times of files.
+const fileClockTick = 10 * time.Millisecond
+
 // isLogDeleted reports whether the log or its index has left its path while a connection held it, and the database
 // has stayed. If the database has gone too, the store waits for it or follows its replacement (STO-10.1).
 func (f *dbFile) isLogDeleted() bool {
-	if !f.log.wasDeleted.Load() && f.log.hasLeftItsPath() && f.statIfPresent() != nil {
+	if f.log.wasDeleted.Load() {
+		return true
+	}
+	changedAt := f.changedAt.Load() // it must have been observed before the log is
+	if !f.log.hasLeftItsPath() {
+		f.log.matchesAt.Store(changedAt)
+		return false
+	}
+
+	if f.statIfPresent() != nil {
 		time.Sleep(removalTime) // nothing says whether the database is next
 		if f.statIfPresent() != nil && f.log.hasLeftItsPath() {
 			f.log.wasDeleted.Store(true)
@@ -107,8 +143,21 @@ func (f *dbFile) statIfPresent() fs.FileInfo {
 	return info
 }
 
-// wasDeletedAfter reports whether the log is known to have been deleted after the last write to the database.
-func (l *heldLog) wasDeletedAfter(database fs.FileInfo) bool {
+// changeTime returns when a file last changed, in Unix nanoseconds. It prefers the ctime, which "cp -p" cannot set back.
+func changeTime(info fs.FileInfo) int64 {
+	if at, ok := platform.ChangedAt(info); ok {
+		return at.UnixNano()
+	}
+	return info.ModTime().UnixNano()
+}
+
+// canBeSavedTo reports whether a checkpoint of the deleted log cannot damage the database. That is so if the log is
+// empty, or if nobody has written the database since the deletion, for example by copying a backup over it.
+func (l *heldLog) canBeSavedTo(database fs.FileInfo) bool {
+	if changeTime(database) == l.matchesAt.Load() {
+		return true
+	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.file == nil {
@@ -118,8 +167,31 @@ func (l *heldLog) wasDeletedAfter(database fs.FileInfo) bool {
 	if err != nil {
 		return false
 	}
-	deletedAt, isKnown := platform.ChangedAt(log)
-	return isKnown && !database.ModTime().After(deletedAt)
+
+	// The deletion has set the log's change time, unless a later commit has set both of its times.
+	deletedAt := changeTime(log)
+	isDeletionTime := deletedAt > log.ModTime().UnixNano()
+	return log.Size() == 0 || isDeletionTime && changeTime(database) < deletedAt
+}
+
+// notePartialSave records that the last write to the database came from its deleted log, so that the connection that
+// has kept the checkpoint from finishing will still save the rest. Other processes learn it from the log's change time.
+func (f *dbFile) notePartialSave() {
+	database := f.statIfPresent()
+	if database == nil {
+		return
+	}
+	f.log.matchesAt.Store(changeTime(database))
+
+	time.Sleep(fileClockTick) // equal times would prove no order
+	f.log.mu.Lock()
+	defer f.log.mu.Unlock()
+	if f.log.file == nil {
+		return
+	}
+	if log, err := f.log.file.Stat(); err == nil {
+		_ = f.log.file.Chmod(log.Mode()) // it changes only the change time
+	}
 }
 
 // checkLog returns an error if the log of file was deleted. It then closes the idle connections, which saves what
@@ -158,7 +230,8 @@ func (s *Store) newDeletedLogError(file *dbFile) *domain.Error {
 
 // prepareToClose decides what becomes of a deleted log when conn closes (STO-10.7). SQLite's last connection
 // checkpoints its own log, and then deletes whichever log is at the path. That is right only if nobody has
-// committed to a new one. The caller must call done after closing conn, and must leave conn open after an error.
+// committed to a new one, or replaced the database's content. The caller must call done after closing conn, and must
+// leave conn open after an error.
 //
 //nolint:contextcheck,nolintlint // no caller's deadline may keep a closing connection from saving its log; contextcheck reads this itself
 func (c *connection) prepareToClose() (done func(), err error) {
@@ -173,10 +246,14 @@ func (c *connection) prepareToClose() (done func(), err error) {
 
 	newLog, err := os.Stat(c.file.path + "-wal")
 	switch {
+	case !c.file.log.canBeSavedTo(database):
 	case errors.Is(err, fs.ErrNotExist):
-		_, _ = c.checkpoint(context.Background(), "TRUNCATE") // at once, since this connection may not be the last
+		// The log is saved at once, since this connection may not be the last.
+		if result, err := c.checkpoint(context.Background(), "TRUNCATE"); err == nil && result.Checkpointed > 0 {
+			c.file.notePartialSave() // a complete checkpoint empties the log, and reports no frames
+		}
 		return nothing, nil
-	case err == nil && newLog.Size() == 0 && c.file.log.wasDeletedAfter(database):
+	case err == nil && newLog.Size() == 0:
 		// Others have only read since then. They may have cached pages, so only the last connection may checkpoint.
 		return func() { c.file.noteIfNotLast(newLog) }, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/domain"
@@ -109,6 +110,86 @@ func testDeletedLogSparesLaterCommits(t *testing.T, opener Opener) {
 		refuse(t, "Close", store.Close(), domain.Unsupported, "may be lost")
 		p.hasItems(t, "3")
 	})
+}
+
+// Rules: STO-10.7
+func testDeletedLogSparesACopy(t *testing.T, opener Opener) {
+	// begin returns a store with five items. copyBack replaces them with one, as "rm" and "cp -p" would.
+	begin := func(t *testing.T) (p Place, store *sqlstore.Store, copyBack func()) {
+		backup := NewPlace(t, opener)
+		other := backup.store(t, sqlstore.Options{})
+		publishN(t, other, 1)
+		must(t, other.Close())
+		content, err := os.ReadFile(backup.path)
+		must(t, err)
+
+		p = NewPlace(t, opener)
+		store = p.storeWithLog(t)
+		time.Sleep(50 * time.Millisecond) // the clock of files is coarse, and the copy must not share the database's time
+		return p, store, func() {
+			p.removeSideFiles(t, "-wal", "-shm")
+			must(t, os.WriteFile(p.path, content, 0o600))
+			yesterday := time.Now().Add(-24 * time.Hour)
+			must(t, os.Chtimes(p.path, yesterday, yesterday))
+		}
+	}
+
+	t.Run("the program is idle", func(t *testing.T) {
+		p, store, copyBack := begin(t)
+		copyBack()
+
+		refuse(t, "a change", publish(t.Context(), store), domain.Unsupported, "may be lost")
+		refuse(t, "Close", store.Close(), domain.Unsupported, "may be lost")
+		p.hasItems(t, "1")
+	})
+
+	t.Run("another process has read the copy", func(t *testing.T) {
+		p, store, copyBack := begin(t)
+		copyBack()
+		run(t, "read", p.path)
+
+		refuse(t, "Leave", store.Leave(), domain.Unsupported, "may be lost")
+		p.hasItems(t, "1")
+	})
+
+	t.Run("a change commits to the deleted log afterwards", func(t *testing.T) {
+		p, store, copyBack := begin(t)
+		err := store.Update(t.Context(), func(w storage.Writer) error {
+			_, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("1"), CreatedAt: 1000})
+			copyBack()
+			time.Sleep(50 * time.Millisecond) // so that the log is newer than the copy
+			return err
+		})
+
+		refuse(t, "the change", err, domain.IO, deletedLogWords)
+		refuse(t, "Close", store.Close(), domain.Unsupported, "may be lost")
+		p.hasItems(t, "1")
+	})
+}
+
+// A reader keeps the first checkpoint from finishing, which must not look like a foreign write to the database.
+// Rules: STO-10.7
+func testDeletedLogIsSavedBesideAReader(t *testing.T, opener Opener) {
+	for name, isSameStore := range map[string]bool{"of the same store": true, "of another store": false} {
+		t.Run(name, func(t *testing.T) {
+			p := NewPlace(t, opener)
+			store := p.storeWithLog(t)
+			reader := store
+			if !isSameStore {
+				reader = p.store(t, sqlstore.Options{})
+			}
+
+			must(t, reader.View(t.Context(), func(storage.Reader) error {
+				publishN(t, store, 1)
+				p.removeSideFiles(t, "-wal", "-shm")
+				refuse(t, "a change", publish(t.Context(), store), domain.Unsupported, deletedLogWords)
+				return nil
+			}))
+
+			must(t, reader.Close())
+			p.hasItems(t, "6")
+		})
+	}
 }
 
 // Rules: STO-10.6

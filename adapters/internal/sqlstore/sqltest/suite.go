@@ -58,6 +58,8 @@ func topics() []topic {
 		{"a store follows a replaced file", testReplaced},
 		{"a deleted log is saved, and nothing more is confirmed", testDeletedLogIsSaved},
 		{"a deleted log does not overwrite later commits", testDeletedLogSparesLaterCommits},
+		{"a deleted log is not saved into a copy that has replaced the database", testDeletedLogSparesACopy},
+		{"a deleted log is saved whole beside a reader", testDeletedLogIsSavedBesideAReader},
 		{"a commit to a deleted log has an unknown outcome", testLogDeletedDuringChange},
 		{"a log that comes and goes with the database is not deleted", testLogLeavesLegitimately},
 		{"restore works under open stores", testRestore},
