@@ -33,9 +33,10 @@
 //
 // Options.OnChange is for a user interface. It is called with each state of an entry.
 // Options.OnDelivered is for things that must not be missed, such as metering. It runs
-// at least once for each entry, even after a crash. Hooks run only in the process that
-// delivers, so they are not called for deliveries by other workers, such as tundish
-// outbox run. A process that only accepts can call [Service.List].
+// at least once for each entry, even after a crash. A worker without it, such as tundish
+// outbox run, leaves the call for a worker that has it and has run within the last week.
+// The other hooks run only in the process that delivers. A process that only accepts can
+// call [Service.List].
 //
 // # Stores
 //

@@ -131,7 +131,7 @@ func TestOnlyTheCompletingWorkerRunsTheHook(t *testing.T) {
 		r.peer.act = func(Entry) error {
 			r.steal("s") // and the thief verifies it
 			r.must(r.other().UpdateLane(r.Context(), outbox.Lane{Workspace: "w", Session: "s"}, func(w storage.LaneWriter) error {
-				_, err := s.applyEvent(w, Route{Verifier: s.verifier}, id, outbox.Verified{Verdict: VerdictDelivered}, true)
+				_, err := s.applyEvent(w, Route{Verifier: s.verifier}, id, outbox.Verified{Verdict: VerdictDelivered}, eventSource{isJob: true})
 				return err
 			}))
 			return nil

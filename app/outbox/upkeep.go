@@ -37,9 +37,17 @@ func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	}
 	elapsed := w.s.clock.Elapsed()
 	sweepDue := elapsed-w.lastSweep >= w.s.config.ParkedSweepInterval
-	if sweepDue && w.upkeep.chores.start(ctx, "start sweeps", func() { w.findDueChecks(ctx); w.startSweeps(ctx); w.s.addIndexes(ctx) }) {
+	if sweepDue && w.upkeep.chores.start(ctx, "start sweeps", func() { w.runPeriodicChores(ctx) }) {
 		w.lastSweep = elapsed
 	}
+}
+
+// runPeriodicChores does the work that is due with each sweep.
+func (w *worker) runPeriodicChores(ctx context.Context) {
+	w.recordHookRoutes(ctx)
+	w.findDueChecks(ctx)
+	w.startSweeps(ctx)
+	w.s.addIndexes(ctx)
 }
 
 // startHooks runs the due hooks of different lanes concurrently, and those of one lane in order.

@@ -1,0 +1,69 @@
+package outbox
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// HookRoutesState is the name of the state that holds the [HookRoutes], as JSON.
+	HookRoutesState = "tundish/outbox/hook-routes"
+	// HookRouteLife is how long after its worker has last run a route stays among the [HookRoutes].
+	HookRouteLife = 7 * 24 * time.Hour
+
+	hookRouteRenewal = time.Hour // how often a running worker stores its routes again
+)
+
+// HookRoutes are the routes of the workers that have a delivered hook. A worker without one leaves the hooks of those
+// workspaces for them (OUT-7.11). The keys are workspace patterns, and each value is the Unix second at which it expires.
+type HookRoutes map[string]int64
+
+// Match reports whether a worker with a hook serves a workspace.
+func (h HookRoutes) Match(workspace string, now time.Time) bool {
+	for pattern, expiry := range h {
+		if expiry > now.Unix() && MatchesWorkspace(pattern, workspace) {
+			return true
+		}
+	}
+	return false
+}
+
+// Cover reports whether workers with a hook are known to serve every workspace that a pattern matches.
+func (h HookRoutes) Cover(pattern string, now time.Time) bool {
+	isLive := func(pattern string) bool { return h[pattern] > now.Unix() }
+	isOneName := pattern != "" && !strings.ContainsAny(pattern, `*?[\`)
+	return isLive("") || isLive("*") || isLive(pattern) || isOneName && h.Match(pattern, now)
+}
+
+// NeedRenewal reports whether a worker with these patterns should store them. An expiry that is too far away was
+// stored with a wrong clock.
+func (h HookRoutes) NeedRenewal(patterns []string, now time.Time) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		return now.Add(HookRouteLife).Sub(time.Unix(h[pattern], 0)).Abs() >= hookRouteRenewal
+	})
+}
+
+// Renew returns the routes with a full life for each of the patterns, and without those that have expired.
+func (h HookRoutes) Renew(patterns []string, now time.Time) HookRoutes {
+	next := HookRoutes{}
+	maps.Copy(next, h)
+	maps.DeleteFunc(next, func(_ string, expiry int64) bool { return expiry <= now.Unix() })
+	for _, pattern := range patterns {
+		next[pattern] = now.Add(HookRouteLife).Unix()
+	}
+	return next
+}
+
+// MatchesWorkspace reports whether a route's glob pattern matches a workspace. An empty pattern matches all. Unlike in
+// path.Match, a slash has no special meaning.
+func MatchesWorkspace(pattern, workspace string) bool {
+	if pattern == "" {
+		return true
+	}
+	hideSlashes := func(text string) string { return strings.ReplaceAll(text, "/", "\x00") }
+	ok, err := path.Match(hideSlashes(pattern), hideSlashes(workspace))
+	return ok && err == nil
+}
