@@ -48,7 +48,7 @@ func TestTheDelayOfAResponseCountsFromTheFirstByte(t *testing.T) {
 
 	var readyAt time.Time
 	response, err := Dialer{Timeout: time.Minute}.Do(request, func() error {
-		time.Sleep(pause)
+		time.Sleep(pause) // this one must not count
 		readyAt = time.Now()
 		return nil
 	})
