@@ -20,6 +20,8 @@ import (
 //
 // A row's token is also its dedupe id. For a day, that covers the rows of earlier batches, which a
 // restore of the application's database brings back.
+//
+// Between reading a batch and publishing it, a move syncs the application's commits, once for all of its rows.
 
 // Flush moves the rows that are committed by now.
 func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, move{remove: r.table.remove}) }
@@ -71,6 +73,10 @@ func (r *Relay) moveBatch(ctx context.Context, how move) (more bool, err error) 
 	}
 	messages = slices.DeleteFunc(messages, func(m inbox.Scheduled) bool { return published[m.Dedupe] })
 	if len(messages) > 0 {
+		if err := syncCommits(r.path); err != nil {
+			return false, err
+		}
+
 		var changes []app.StateChange
 		for _, receipt := range receipts {
 			changes = append(changes, changeOf(receipt, strings.Join(tokens, "\n")))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -25,7 +26,8 @@ type row struct {
 	publishers    int
 	inTransaction bool
 	workers       workers
-	textBytes     int // unless 0, each payload is a string of that length
+	textBytes     int    // unless 0, each payload is a string of that length
+	synchronous   string // that setting of the service's SQLite database; empty for FULL
 }
 
 // workers says when the jobs are handled, and so what is timed.
@@ -39,14 +41,16 @@ const (
 
 func rows() []row {
 	return []row{
-		{"publishes, 1 goroutine", 1500, 1, false, none, 0},
-		{"publishes, 16 goroutines", 8000, 16, false, none, 0},
-		{"jobs from a full queue", 6000, 16, false, afterward, 0},
-		{"publishes in transactions", 1500, 1, true, none, 0},
-		{"jobs from a backlog of transactions", 4000, 1, true, afterward, 0},
-		{"jobs of transactions, while they are published", 1500, 1, true, meanwhile, 0},
-		{"publishes of 16 MiB", 4, 1, false, none, 16<<20 - 100},
-		{"jobs of 16 MiB", 4, 1, false, afterward, 16<<20 - 100},
+		{name: "publishes, 1 goroutine", jobs: 1500, publishers: 1},
+		{name: "publishes, 16 goroutines", jobs: 8000, publishers: 16},
+		{name: "jobs from a full queue", jobs: 6000, publishers: 16, workers: afterward},
+		{name: "publishes in transactions", jobs: 1500, publishers: 1, inTransaction: true},
+		{name: "jobs from a backlog of transactions", jobs: 4000, publishers: 1, inTransaction: true, workers: afterward},
+		{name: "jobs of transactions, while they are published", jobs: 1500, publishers: 1, inTransaction: true, workers: meanwhile},
+		{name: "jobs of unsynced transactions, 1 goroutine", jobs: 8000, publishers: 1, inTransaction: true, workers: meanwhile, synchronous: "NORMAL"},
+		{name: "jobs of unsynced transactions, 16 goroutines", jobs: 8000, publishers: 16, inTransaction: true, workers: meanwhile, synchronous: "NORMAL"},
+		{name: "publishes of 16 MiB", jobs: 4, publishers: 1, textBytes: 16<<20 - 100},
+		{name: "jobs of 16 MiB", jobs: 4, publishers: 1, workers: afterward, textBytes: 16<<20 - 100},
 	}
 }
 
@@ -56,14 +60,14 @@ type service struct {
 	db  *sql.DB
 }
 
-func open(ctx context.Context, folder, server string, hasAppDB bool) (s service, err error) {
+func open(ctx context.Context, folder, server string, r row) (s service, err error) {
 	options := tundish.Options{Database: filepath.Join(folder, "inbox.db"), NoConfig: true}
 	setup := "CREATE TABLE IF NOT EXISTS release_orders (number bigint)"
 	if server != "" {
 		options.Database = server + "&schema=release_" + strings.ToLower(rand.Text())
 		s.db, err = sql.Open("pgx", server)
 	} else {
-		setup = "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; " + setup
+		setup = "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = " + cmp.Or(r.synchronous, "FULL") + "; " + setup
 		s.db, err = sql.Open("sqlite3", "file:"+filepath.Join(folder, "app.db")+"?_txlock=immediate")
 	}
 	if err != nil {
@@ -75,7 +79,7 @@ func open(ctx context.Context, folder, server string, hasAppDB bool) (s service,
 		return s, err
 	}
 
-	if hasAppDB && server == "" {
+	if r.inTransaction && server == "" {
 		options.AppDB = s.db
 	}
 	s.box, err = tundish.Open(ctx, options)
@@ -88,7 +92,7 @@ func (r row) measure(ctx context.Context, server string) (rate float64, err erro
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	s, err := open(ctx, folder, server, r.inTransaction)
+	s, err := open(ctx, folder, server, r)
 	if err != nil {
 		return 0, err
 	}
