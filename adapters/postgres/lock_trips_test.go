@@ -171,6 +171,26 @@ func TestChangingManyLeasesTakesFewRoundTripsUnderTheLock(t *testing.T) {
 	s.holds("delete", func(ctx context.Context) error { return onlyError(s.Delete(ctx, "s")) })
 }
 
+// Rules: PG-6.7, TIME-5.2
+func TestRepeatingManyRemindersTakesFewRoundTripsUnderTheLock(t *testing.T) {
+	s := newLockScene(t)
+	drafts := make([]app.Draft, 200)
+	for i := range drafts {
+		var err error
+		reminder := app.Message{Queue: "q", Payload: []byte("1"), Dedupe: fmt.Sprint(i), Release: inbox.When{In: 7 * inbox.DedupeTTL}}
+		if drafts[i], err = s.Prepare(t.Context(), reminder); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for range 2 {
+		s.holds("publishing reminders", func(ctx context.Context) error { return onlyError(s.PublishAll(ctx, "q", drafts)) })
+		s.meter.clock.now += 2 * inbox.DedupeTTL
+	}
+	if waiting, err := s.ListScheduled(t.Context(), "q", -1); len(waiting) != len(drafts) || err != nil {
+		t.Errorf("%d reminders wait, with the error %v; want %d", len(waiting), err, len(drafts))
+	}
+}
+
 // Rules: PG-6.7
 func TestManyMessagesAndReadersTakeFewRoundTripsUnderTheLock(t *testing.T) {
 	const many = 200

@@ -142,7 +142,7 @@ func TestWrapperSeesEachTurn(t *testing.T) {
 func TestMembersPublishInOneRoundTripOnceTheOwnerHasWritten(t *testing.T) {
 	owner := direct(t).(place)
 	owner.subscribeWorker(t)
-	owner.server.Query(t, fmt.Sprintf("DROP ROUTINE %s.group_commit_2, %[1]s.position_after, %[1]s.publish_items_3, %[1]s.take_turn_3", owner.schema))
+	owner.server.Query(t, fmt.Sprintf("DROP ROUTINE %s.group_commit_3, %[1]s.position_after, %[1]s.publish_items_4, %[1]s.take_turn_3", owner.schema))
 	member := owner.asMember(t)
 	trips := func() int64 {
 		return newBusy(t, member.address, app.Options{}).fewest(func() app.Message { return app.Message{} })

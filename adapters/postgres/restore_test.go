@@ -15,10 +15,10 @@ import (
 // them, and after a restore only the owner may be allowed to call them.
 // Rules: PG-6.8
 func TestARunningWorkerOutlastsTheLossOfItsFunctions(t *testing.T) {
-	const functions = "ROUTINE S.opening_2, S.group_commit_2, S.publish_items_3, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
+	const functions = "ROUTINE S.opening_2, S.group_commit_3, S.publish_items_4, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
 	for name, loss := range map[string]string{
 		"dropped":  "DROP " + functions,
-		"of 0.7.0": "DROP ROUTINE S.group_commit_2, S.facts_2, S.bindings_2",
+		"of 0.7.0": "DROP ROUTINE S.group_commit_3, S.facts_2, S.bindings_2",
 		"no table": "DROP TABLE S.request",
 		"revoked":  "REVOKE EXECUTE ON " + functions + " FROM PUBLIC",
 	} {

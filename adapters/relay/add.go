@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Add validates a message, and stores it in tx, where it may also delete rows that were moved. It needs
@@ -24,6 +25,9 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		return err
 	}
 	prepared := draft.Scheduled(now)
+	if m.Release == (inbox.When{}) {
+		prepared.At = 0 // the move makes it an item at once
+	}
 	if prepared.Dedupe != "" {
 		return &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the dedupe id %q cannot be used in your transaction", prepared.Dedupe), Remedy: "use a unique key in your own table",
@@ -47,7 +51,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		return err
 	}
 	err = insertRow(ctx, insert, r.self.Load().name, row{
-		token: newToken(now), queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,
+		token: newToken(now), queue: m.Queue, key: prepared.Key, releaseAt: prepared.At, expiresAt: prepared.ExpiresAt,
 		payload: m.Payload, // as it was given, since its canonical form may exceed the limit that the move checks again
 	})
 	if err != nil {

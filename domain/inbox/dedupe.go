@@ -5,12 +5,43 @@ import "github.com/tundish-go/tundish/domain"
 // DedupeTTL is how long, in seconds, a publisher's own id is remembered (PUB-3).
 const DedupeTTL = 24 * 3600
 
+// DedupeLead is how many seconds before a scheduled message is due the last [DedupeTTL] of its id begins. So the id
+// is free in the last second before that time. A delay is rounded up into that second, and without this allowance a job
+// that is published once a day with a delay of one day would be a duplicate of the previous one (TIME-5.2).
+const DedupeLead = DedupeTTL + 1
+
 // Holds reports whether the record is still in effect at now, so that a publish with the same id is
 // a duplicate. A record from far in the future was made with a wrong clock and is ignored (STO-7).
 //
-// PostgreSQL's function publish_items_3 repeats this rule, so change both together.
+// PostgreSQL's function publish_items_4 repeats this rule, so change both together.
 func (d Dedupe) Holds(now int64) bool {
 	return now-d.At < DedupeTTL && d.At-now < DedupeTTL
+}
+
+// HoldsFor reports whether the record is in effect at now because its scheduled message s is still waiting, however
+// old the record is (TIME-5.2).
+//
+// PostgreSQL's function publish_items_4 repeats this rule, so change both together.
+func (d Dedupe) HoldsFor(s Scheduled, now int64) bool {
+	return d.isOf(s) && now-d.ExtendedFor(s).At < DedupeTTL
+}
+
+// ExtendedFor returns the record with an At that makes it last while its scheduled message s waits, and no longer.
+// For any other message, it returns the record unchanged.
+//
+// A record is stored in this form only once its first day is over. Until then it must have the time of its publish,
+// because release 0.14.0 ignores a record from the future.
+func (d Dedupe) ExtendedFor(s Scheduled) Dedupe {
+	if d.isOf(s) {
+		d.At = s.At - DedupeLead
+	}
+	return d
+}
+
+// isOf reports whether s is the scheduled message that the record names. The number alone is not enough: after an
+// import, the record of a cancelled message can have the number of a new one.
+func (d Dedupe) isOf(s Scheduled) bool {
+	return d.Scheduled == s.Number && d.Queue == s.Queue && d.ID == s.Dedupe
 }
 
 // CheckDedupe returns an error if id is not a valid --dedupe id.

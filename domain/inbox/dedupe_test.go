@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
 
 // PUB-3, STO-7: a day, to the second, and in both directions.
@@ -31,5 +32,37 @@ func TestDedupeIDsAreBounded(t *testing.T) {
 	}
 	if CheckDedupe(strings.Repeat("x", domain.MaxLabelBytes+1)) == nil {
 		t.Error("an id over the bound was taken")
+	}
+}
+
+// Rules: TIME-5.2
+func TestDedupeHoldsWhileItsMessageWaits(t *testing.T) {
+	const published, due = 1_000_000, 1_000_000 + 7*DedupeTTL
+	type facts struct {
+		record  Dedupe
+		message Scheduled
+		now     int64
+	}
+	waiting := facts{
+		record:  Dedupe{Queue: "q", ID: "x", Scheduled: 3, At: published},
+		message: Scheduled{Number: 3, Queue: "q", Dedupe: "x", At: due},
+		now:     published + 2*DedupeTTL,
+	}
+
+	check := table.Of(t, waiting, func(f facts) bool { return f.record.HoldsFor(f.message, f.now) })
+	check("it waits", true, nil)
+	check("the record was extended", true, func(f *facts) { f.record = f.record.ExtendedFor(f.message) })
+	check("it is due in two seconds", true, func(f *facts) { f.now = due - 2 })
+	check("only the second that its delay was rounded up to is left", false, func(f *facts) { f.now = due - 1 })
+	check("it is overdue", false, func(f *facts) { f.now = due + 1 })
+	check("the message has another number", false, func(f *facts) { f.message.Number = 4 })
+	check("the message is in another queue", false, func(f *facts) { f.message.Queue = "r" })
+	check("the message has another id", false, func(f *facts) { f.message.Dedupe = "y" })
+
+	if extended := waiting.record.ExtendedFor(waiting.message); !extended.Holds(due-2) || extended.Holds(due-1) {
+		t.Errorf("the record %+v does not end when its message stops waiting", extended)
+	}
+	if got := waiting.record.ExtendedFor(Scheduled{}); got != waiting.record {
+		t.Errorf("without a message, the record became %+v", got)
 	}
 }

@@ -117,5 +117,7 @@ type Dedupe struct {
 	// Scheduled is nonzero while the message is still scheduled and has not become an item. It is
 	// then the message's [Scheduled.Number], and Item is 0 (TIME-5).
 	Scheduled int64 `json:"scheduled,omitempty"`
-	At        int64 `json:"at"` // Unix seconds
+	// At is the Unix second from which [DedupeTTL] counts: that of the publish, unless the record
+	// was renewed (PUB-4) or extended (TIME-5.2).
+	At int64 `json:"at"`
 }

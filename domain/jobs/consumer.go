@@ -62,7 +62,7 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 }
 
 // RoundUpDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. That
-// can be one more than delay, because Unix rounds down (LIB-7.1).
+// can be one more than delay, because Unix rounds down (LIB-7.1, TIME-1.8).
 func RoundUpDelay(delay int64, now time.Time) int64 {
 	if delay > 0 && now.Nanosecond() > 0 {
 		return delay + 1

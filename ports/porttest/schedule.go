@@ -15,6 +15,7 @@ func scheduleTopics() []topic {
 		{"numbers of scheduled messages are not reused", testNumbers},
 		{"scheduled messages are due from their second", testRipe},
 		{"a dedupe record can name a scheduled message", testWaitingDedupe},
+		{"the dedupe record of a waiting message is extended rather than forgotten", testExtendedDedupe},
 		{"an item keeps its expiry", testExpiry},
 		{"expired items are found earliest first", testExpired},
 		{"the first item since a time is found", testFirstSince},
@@ -138,6 +139,37 @@ func testWaitingDedupe(t *testing.T, f Factory) {
 	waits.Item, waits.Scheduled = 9, 0
 	s.update(func(w storage.Writer) { done(w.PutDedupe(waits)) })
 	s.view(func(r storage.Reader) { same(t, "of what was released", found(r.Dedupe("q", "d")), &waits) })
+}
+
+// Rules: TIME-5.2
+func testExtendedDedupe(t *testing.T, f Factory) {
+	const before, lastToKeep = noon + 1, noon + 1 + inbox.DedupeLead
+	kept := inbox.Dedupe{Queue: "q", ID: "waits", Scheduled: 1, At: noon}
+	forgotten := []inbox.Dedupe{
+		{Queue: "q", ID: "due", Scheduled: 2, At: noon},
+		{Queue: "q", ID: "cancelled", Scheduled: 9, At: noon},
+		{Queue: "q", ID: "not the message's", Scheduled: 1, At: noon},
+		{Queue: "r", ID: "waits", Scheduled: 1, At: noon},
+		{Queue: "q", ID: "item", Item: 1, At: noon},
+	}
+	s := newSite(t, f)
+	s.update(func(w storage.Writer) {
+		one(w.Schedule(inbox.Scheduled{Queue: "q", Payload: []byte("1"), Dedupe: "waits", At: lastToKeep}))
+		one(w.Schedule(inbox.Scheduled{Queue: "q", Payload: []byte("1"), Dedupe: "due", At: lastToKeep - 1}))
+		done(w.PutDedupe(append(forgotten, kept)...))
+	})
+
+	for range len(forgotten) + 1 { // the record that stays must not use up the limit again
+		s.update(func(w storage.Writer) { done(w.ForgetDedupes(before, 1)) })
+	}
+
+	kept.At = before
+	s.view(func(r storage.Reader) {
+		same(t, "the record of the waiting message", found(r.Dedupe("q", "waits")), &kept)
+		for _, record := range forgotten {
+			same(t, record.ID+" in "+record.Queue, found(r.Dedupe(record.Queue, record.ID)), nil)
+		}
+	})
 }
 
 // Rules: TIME-6.1

@@ -43,7 +43,9 @@ def test_times_and_configuration(tmp_path: pathlib.Path, command: Command) -> No
             with pytest.raises(tundish.Invalid, match="not a duration"):
                 box.publish("q", 5, delay=wrong)
     first, second = (json.loads(command("show", item, "--json")) for item in "12")
-    assert (first["expires_at"], second["expires_at"] - second["created_at"]) == (3786912001, 86401)
+    assert first["expires_at"] == 3786912001
+    # created_at is rounded down, and expires_at up, unless the clock was on a whole second.
+    assert second["expires_at"] - second["created_at"] in (86401, 86402)
 
 
 # Rules: PY-8.1, RPC-5.2

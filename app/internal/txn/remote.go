@@ -56,6 +56,20 @@ func DedupesOf(r storage.Reader, queue string, ids []string) ([]inbox.Dedupe, er
 	return readEach(ids, func(id string) (inbox.Dedupe, bool, error) { return r.Dedupe(queue, id) })
 }
 
+// ScheduledHeads returns scheduled messages without their payloads. They may also lack their keys.
+func ScheduledHeads(r storage.Reader, numbers []int64) ([]inbox.Scheduled, error) {
+	if server := r.Remote(); server != nil && len(numbers) > 0 {
+		return server.ScheduledHeads(numbers)
+	}
+	return readEach(numbers, func(number int64) (message inbox.Scheduled, found bool, err error) {
+		err = r.Scheduled(storage.ScheduleQuery{Number: number, HeadsOnly: true}, func(s inbox.Scheduled) (bool, error) {
+			message, found = s, true
+			return false, nil
+		})
+		return message, found, err
+	})
+}
+
 // Upcoming returns what a consumer's turn reads. On a local store, it has no Heads.
 func Upcoming(r storage.Reader, subscription, subscriber string, n int, leased []int64) (u storage.Upcoming, err error) {
 	if server := r.Remote(); server != nil {

@@ -18,7 +18,7 @@ func TestServiceOnAnUnpreparedSchemaWorksAndLogsTheCommandOnce(t *testing.T) {
 	must(open(t, address).Publish(t.Context(), message("q", "1")))
 	server.Query(t, "CREATE ROLE unprepared LOGIN IN ROLE pg_read_all_data, pg_write_all_data")
 	defer server.Query(t, "DROP ROLE unprepared")
-	server.Query(t, "DROP PROCEDURE unprepared.group_commit_2")
+	server.Query(t, "DROP PROCEDURE unprepared.group_commit_3")
 
 	var log strings.Builder
 	box := must(tundish.Open(t.Context(), tundish.Options{Database: address + "&user=unprepared", NoConfig: true, Log: slog.New(slog.NewTextHandler(&log, nil))}))

@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -23,5 +24,5 @@ ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded
 
 // ForgetDedupes implements [storage.DedupeWriter].
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	return w.tx.Later("DELETE FROM dedupe WHERE ctid = ANY(ARRAY(SELECT ctid FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2))", before, limit)
+	return w.tx.Later(unversioned.ForgetDedupes("$1", "$2"), before, limit)
 }

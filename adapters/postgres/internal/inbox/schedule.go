@@ -60,13 +60,14 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 		rows = unversioned.EitherSearch(unversioned.DueIndex, "at", search)
 	}
 
-	dest := func(s *inbox.Scheduled) []any {
-		return []any{&s.Number, &s.Queue, &s.Key, &s.Payload, &s.Dedupe, &s.At, &s.MadeAt, &s.Delayed, &s.ExpiresAt}
-	}
 	if query.HeadsOnly {
-		return db.Collect(r.tx, dest, rows, c.args...)
+		return db.Collect(r.tx, scheduledDest, rows, c.args...)
 	}
-	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(dest(s), nil) }, limitPageBytes(rows, "at, number"), c.args...)
+	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(scheduledDest(s), nil) }, limitPageBytes(rows, "at, number"), c.args...)
+}
+
+func scheduledDest(s *inbox.Scheduled) []any {
+	return []any{&s.Number, &s.Queue, &s.Key, &s.Payload, &s.Dedupe, &s.At, &s.MadeAt, &s.Delayed, &s.ExpiresAt}
 }
 
 // scheduleConditions selects the messages of a query that follow last. at spells the column with their time.
