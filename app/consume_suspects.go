@@ -13,7 +13,7 @@ func (c *consumerRun) reservePlace(ended inbox.Lease) bool {
 	if !jobs.IsSuspect(ended) {
 		return true
 	}
-	isReserved := c.in.consumers.runsSuspect.CompareAndSwap(false, true)
+	isReserved := c.in.runsSuspect.CompareAndSwap(false, true)
 	if isReserved {
 		c.suspect = ended.Item
 	}
@@ -27,6 +27,6 @@ func (c *consumerRun) freeUnusedPlace() {
 		return
 	}
 	c.suspect = 0
-	c.in.consumers.runsSuspect.Store(false)
+	c.in.runsSuspect.Store(false)
 	c.ahead, c.mayHaveItems, c.noRetriesAt = nil, true, 0 // the next suspect was left out
 }

@@ -6,11 +6,23 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// Assigns implements ports.Expressions (CMD-3). It reports whether text is an assignment with =,
-// which in a filter is probably a mistyped ==.
-func (e *Engine) Assigns(text string) bool {
-	q := parseKnown(text)
-	return q != nil && q.Op == gojq.OpAssign
+// Assigns implements ports.Expressions (CMD-3). It reports whether text uses an assignment with = as
+// a condition, which is probably a mistyped ==.
+func (e *Engine) Assigns(text string) bool { return isAssignedCondition(parseKnown(text)) }
+
+// isAssignedCondition reports whether an assignment gives the result of q, or an operand of its "and" or "or".
+func isAssignedCondition(q *gojq.Query) bool {
+	if q = stripParens(q); q == nil {
+		return false
+	}
+	switch q.Op {
+	case gojq.OpPipe:
+		return isAssignedCondition(q.Right)
+	case gojq.OpAnd, gojq.OpOr:
+		return isAssignedCondition(q.Left) || isAssignedCondition(q.Right)
+	default:
+		return q.Op == gojq.OpAssign
+	}
 }
 
 // Stray implements ports.Expressions (CMD-3). It returns the first field that text reads from the

@@ -36,6 +36,10 @@ func TestFieldMeantForThePayloadIsFound(t *testing.T) {
 		`.n |= 1`:                        "",
 		`. + {n: 1} | .n`:                "",
 		`def f: .ok; f`:                  "",
+		`.[] | .ok?`:                     "",
+		`.payload as $p | $p.ok`:         "",
+		`any(.payload[]; .ok)`:           "",
+		`.payload.t == ".ok"`:            "",
 		`.. | .ok?`:                      "",
 		`to_entries | .[0]`:              "",
 		`with_entries(.value)`:           "",
@@ -54,6 +58,7 @@ func TestFieldMeantForThePayloadIsFound(t *testing.T) {
 func TestAssignmentInAFilterIsDetected(t *testing.T) {
 	for filter, want := range map[string]bool{
 		".payload.x = 1": true, ".a=1": true, `.key = "x"`: true, `.a["=="] = "a=\"=b"`: true, `."a\(.b | "|")" = 1`: true,
+		".payload | .a = 1": true, "(.a = 1)": true, "(.a = 1) and .b": true, ".b or (.a = 1)": true, ".a == 1 and .b = 2": true,
 		"": false, ".a": false, ".a == 1": false, ".a != 1": false, ".a <= 1 or .b >= 2": false, ".a |= 1": false, ".a += 1": false,
 		".a //= 1": false, `.a == "x = y"`: false, `.a == "\(.b = 1)"`: false, "(.a = 1) | .b": false, ".a = 1 | .b == 2": false,
 		"select(.a = 1)": false, "def f: .a = 1; f": false, `"open`: false, `"\(`: false, ".a == -1": false,

@@ -45,7 +45,8 @@ func TestWorkerLogsEachReplacementOfItsFilterOnce(t *testing.T) {
 
 		worker := tundish.Consumer{Subscription: "jobs", Queue: "q", Filter: own}
 		equal(t, "the same filter", errorsOf(worker, own), 0)
-		equal(t, "another filter", errorsOf(worker, other), 1)
+		equal(t, "other spacing", errorsOf(worker, ".payload>0"), 0)
+		equal(t, "another filter, until it is restored", errorsOf(worker, other, own), 1)
 		equal(t, "restored, and then removed", errorsOf(worker, other, own, ""), 2)
 		equal(t, "a worker that follows the stored rules", errorsOf(tundish.Consumer{Subscription: "jobs"}, other), 0)
 	})

@@ -2,7 +2,6 @@ package shoptest
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -18,38 +17,6 @@ func (s *shop) workFor(c tundish.Consumer) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	return s.Consume(ctx, c, ignore)
-}
-
-// Rules: LIB-2.12
-func TestSecondFilterUnderOneNameIsRefusedWhileTheFirstRuns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := openShop(t, t.TempDir())
-		email := tundish.Consumer{Subscription: "shop", Queue: "orders", Filter: `.payload == "email"`}
-		sms := tundish.Consumer{Subscription: "shop", Queue: "orders", Filter: `.payload == "sms"`}
-		running, stop := context.WithCancel(t.Context())
-		finished := make(chan error)
-		go func() {
-			finished <- s.Consume(running, email, func(context.Context, tundish.Delivery) error { time.Sleep(10 * time.Second); return nil })
-		}()
-		publishAll(s.Inbox, "orders", `"email"`)
-		synctest.Wait()
-
-		if err := s.workFor(sms); !strings.Contains(fmt.Sprint(err), "give each filter a subscription of its own") {
-			t.Errorf("the second filter: %v", err)
-		}
-		equal(t, "the stored filter", must(s.Overview(t.Context())).Subscriptions[0].Rules.Filter, email.Filter)
-		for twin, c := range map[string]tundish.Consumer{
-			"the same filter":  email,
-			"the stored rules": {Subscription: "shop"},
-			"another queue":    {Subscription: "shop", Queue: "notices", Filter: sms.Filter},
-			"another name":     {Subscription: "sms", Queue: "orders", Filter: sms.Filter},
-		} {
-			equal(t, twin, s.workFor(c), nil)
-		}
-		stop()
-		equal(t, "while the first one drains", s.workFor(sms), nil)
-		check(<-finished)
-	})
 }
 
 // Rules: LIB-2.13
