@@ -94,53 +94,6 @@ def test_cancelled_consumer_drains(path: pathlib.Path, command: Command, drain: 
     assert bool(shown(command, 1).get("acks")) == bool(drain)
 
 
-SECOND_CONSUMERS = [
-    ({}, False, True),
-    ({}, True, False),
-    ({"filter": ".payload > 0"}, False, False),
-    ({"subscription": "other"}, False, False),
-    ({"queue": "r"}, False, False),
-    ({"queue": None, "filter": None}, False, False),
-]
-
-
-# Rules: LIB-2.12
-@pytest.mark.parametrize(("second", "first_is_cancelled", "is_refused"), SECOND_CONSUMERS)
-def test_only_a_second_filter_of_a_running_consumer_is_refused(
-    path: pathlib.Path, second: dict[str, Any], first_is_cancelled: bool, is_refused: bool
-) -> None:
-    async def main() -> None:
-        began, free = asyncio.Event(), asyncio.Event()
-
-        async def hold(_: tundish.Delivery) -> None:
-            began.set()
-            await free.wait()
-
-        async def finish(_: tundish.Delivery) -> None:
-            free.set()
-            await box.close()
-
-        async with tundish.open_async(path) as box:
-            await box.publish_many("q", [1, 2])
-            await box.publish("r", 2)
-            first = asyncio.create_task(box.consume("jobs", hold, queue="q", filter=".payload > 0"))
-            await began.wait()
-            if first_is_cancelled:
-                first.cancel()
-            arguments: dict[str, Any] = {"subscription": "jobs", "queue": "q", "filter": ".payload == 2", **second}
-            try:
-                await box.consume(handler=finish, **arguments)
-            except tundish.Invalid as error:
-                assert is_refused and "give each filter a subscription of its own" in str(error)
-            else:
-                assert not is_refused
-            finally:
-                free.set()
-        await asyncio.wait([first])
-
-    asyncio.run(main())
-
-
 # Rules: PY-7.3, RPC-6.2
 @pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGKILL])
 def test_child_is_replaced(tmp_path: pathlib.Path, path: pathlib.Path, command: Command, how: int) -> None:

@@ -70,3 +70,28 @@ def test_only_the_last_failure_logs_an_error(path: pathlib.Path, caplog: pytest.
     assert "the item is parked" in error.message and "level=" not in caplog.text
     assert [record.levelno for record in caplog.records if record.exc_info] == [logging.WARNING] * 2 + [logging.ERROR]
     assert "in handle\n    raise TimeoutError" in logging.Formatter().format(error)
+
+
+# Rules: PY-2.8
+@pytest.mark.parametrize("target", ["alert", "pager", "mail:absent"])
+def test_log_handler_that_uses_the_box_starts_no_loop(path: pathlib.Path, command: Command, target: str) -> None:
+    command("subscribe", "pager", "--as", "fixer", "--queue", "alerts")
+    records = []
+
+    class Forwarder(logging.Handler):
+        def emit(self, record: logging.LogRecord) -> None:
+            records.append(record.getMessage())
+            assert len(records) < 5
+            if target.startswith("mail:"):
+                box.send(target.removeprefix("mail:"), record.getMessage())
+            else:
+                box.publish(target, record.getMessage())
+
+    forwarder, logger = Forwarder(), logging.getLogger("tundish")
+    logger.addHandler(forwarder)
+    try:
+        with tundish.open(path, name="shop") as box:
+            logger.error("the payment has failed")
+    finally:
+        logger.removeHandler(forwarder)
+    assert len(records) == 2, records

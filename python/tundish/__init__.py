@@ -26,7 +26,7 @@ from ._job import Job
 from ._mail import AsyncMail, Mail
 from ._scheduled import Scheduled
 from ._steps import Item
-from ._values import Duration
+from ._values import OMITTED, Database, Duration
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
@@ -46,13 +46,14 @@ if not TYPE_CHECKING:  # or a type checker would accept every name
 
 
 def open(
-    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
-    config: str | os.PathLike[str] | None = None, db: str | os.PathLike[str] | None = None,
+    database: Database = OMITTED, *, name: str | None = None, program: str | None = None,
+    config: str | os.PathLike[str] | None = None, db: Database = OMITTED,
 ) -> Box:  # fmt: skip
     """Return the inbox in a database: the user's own, or that at a path or an address.
 
     An address may have a password, as in postgres://USER:PASSWORD@HOST/DATABASE.
-    db is another name for database.
+    db is another name for database. None raises Invalid unless config is given, because it
+    usually comes from an environment variable that is not set.
     name is the sender and subscriber of calls that give none: by default TUNDISH_AS, the session
     of the agent that runs this program, or the login name.
     program is the path of tundish, if it is neither beside Python nor on PATH.
@@ -64,16 +65,16 @@ def open(
 
 
 def open_async(
-    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
-    config: str | os.PathLike[str] | None = None, db: str | os.PathLike[str] | None = None,
+    database: Database = OMITTED, *, name: str | None = None, program: str | None = None,
+    config: str | os.PathLike[str] | None = None, db: Database = OMITTED,
 ) -> AsyncBox:  # fmt: skip
     """Return the same as open does, with methods for asyncio."""
     return AsyncBox(database, name, program, config, db=db)
 
 
 def publish(
-    queue: str, payload: Any, key: str | None = None, db: str | os.PathLike[str] | None = None,
-    config: str | os.PathLike[str] | None = None, *, database: str | os.PathLike[str] | None = None,
+    queue: str, payload: Any, key: str | None = None, db: Database = OMITTED,
+    config: str | os.PathLike[str] | None = None, *, database: Database = OMITTED,
     program: str | None = None, dedupe: str | None = None, expires: Duration | datetime | None = None,
 ) -> int:  # fmt: skip
     """Publish one JSON value, and return its id once it is on the disk.

@@ -15,7 +15,7 @@ from ._mail import AsyncMail, _fields
 from ._run import _await
 from ._scheduled import Scheduled, list_scheduled, unschedule
 from ._steps import Core, Item, T
-from ._values import Duration, HasID, Path, id_of, one_database
+from ._values import OMITTED, Database, Duration, HasID, Path, id_of, one_database
 
 # The boxes whose handlers have started the current task, directly or not.
 _handling: contextvars.ContextVar[tuple[Core, ...]] = contextvars.ContextVar("tundish_handling", default=())
@@ -25,11 +25,11 @@ class AsyncBox(AdvisesOnMethods):
     """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
 
     def __init__(
-        self, database: Path | None = None, name: str | None = None, program: str | None = None,
-        config: Path | None = None, *, db: Path | None = None,
+        self, database: Database = OMITTED, name: str | None = None, program: str | None = None,
+        config: Path | None = None, *, db: Database = OMITTED,
     ) -> None:  # fmt: skip
         """Like tundish.open."""
-        self._core = Core(one_database(database, db), name, program, config)
+        self._core = Core(one_database(database, db, config), name, program, config)
         self._consuming: set[asyncio.Future[None]] = set()  # each is done when its call of consume ends
 
     async def publish(

@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
-import asyncio
-import os
 import time
-import traceback
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from concurrent.futures import Future
-from contextlib import contextmanager
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from ._child import Child
 from ._errors import Error, Gone, Invalid
-from ._handlers import Delivery, Job, Park, RetryAfter, Tasks, Threads
+from ._handlers import Delivery, Job, Tasks, Threads
 from ._notes import attempt_in, log, pass_on
+from ._outcomes import is_failure, result_of
 from ._steps import TRIES, Core, Steps, check
 from ._values import parameters, whole_seconds
 
 SETTLED = 10  # seconds after which the end of a child is not a failure to start
-MAX_REASON = 2000  # characters, which is more than the program keeps
 LAST_DAY = datetime(9999, 12, 31, tzinfo=timezone.utc)  # of a datetime; the program can store later times
 
 
@@ -36,7 +32,7 @@ class Consumer:
             raise Invalid(f"backoff {backoff!r} is not a list of seconds or timedeltas, such as [1, 60]", "invalid")
         pauses = [whole_seconds(pause) for pause in backoff]
         self.params = parameters(workers=workers, backoff=pauses, **{"as": subscriber}, **params)
-        self.core, self.closes, self.pid = core, core.closes, os.getpid()
+        self.core, self.closes = core, core.closes
 
     def run(self, handlers: Threads | Tasks) -> Steps[None]:
         """Consume until the box is closed. A child that ends before is replaced."""
@@ -59,11 +55,10 @@ class Consumer:
         try:
             self.core.on_close.add(connection.stop)
             check((yield child.call(Future(), "version", {})), self.core.program)
-            with self._only_filter():  # only now, so that a task that was cancelled before has had its turn
-                child.call(connection.call, "consume", self.params)
-                if self.core.closed_since(self.closes):
-                    connection.stop()
-                yield connection.call
+            child.call(connection.call, "consume", self.params)
+            if self.core.closed_since(self.closes):
+                connection.stop()
+            yield connection.call
             if not child.closed:  # as it is when Python exits
                 raise Gone("it was told to stop", False)
         except GeneratorExit:
@@ -75,30 +70,6 @@ class Consumer:
             self.core.on_close.discard(connection.stop)
             connection.cancel_jobs()
             child.close(wait=False)
-
-    @contextmanager
-    def _only_filter(self) -> Iterator[None]:
-        """Refuse to replace the filter of a running consumer (LIB-2.12), which this one's child cannot see."""
-        self.core.consumers.append(self)
-        try:
-            running = self.core.consumers.copy()
-            for other in running[: running.index(self)]:
-                mine, theirs = self.params.get("filter", ""), other.params.get("filter", "")
-                if self._shares_rules(other) and mine != theirs:
-                    raise Invalid(
-                        f"the subscription {self.params['subscription']!r} cannot have the filter {mine!r}, because a"
-                        f" running consumer reads the queue {self.params['queue']!r} with the filter {theirs!r};"
-                        " give each filter a subscription of its own",
-                        "invalid",
-                    )
-            yield
-        finally:
-            self.core.consumers.remove(self)
-
-    def _shares_rules(self, other: Consumer) -> bool:
-        """Report whether both set the rules of one subscription, with no close or fork between them."""
-        same = all(self.params.get(name) == other.params.get(name) for name in ("subscription", "queue"))
-        return same and bool(self.params.get("queue")) and (self.closes, self.pid) == (other.closes, other.pid)
 
 
 class Connection:
@@ -151,11 +122,11 @@ class Connection:
 
     def _finish(self, number: int, error: BaseException | None) -> None:
         job, finished = self.jobs.pop(number)
-        if error is not None and not isinstance(error, asyncio.CancelledError | Park | RetryAfter):
+        if error is not None and is_failure(error):
             # Only the program knows whether this attempt was the last. It logs an error then.
             self.failures[job.delivery.id, job.delivery.attempt] = error
             log.warning("the handler failed on item %d", job.delivery.id, exc_info=error)
-        self.child.call(Future(), "finish", {"job": number, **_result(error)})
+        self.child.call(Future(), "finish", {"job": number, **result_of(error)})
         finished.set_result(None)
 
 
@@ -168,16 +139,3 @@ def _delivery(row: dict[str, Any]) -> Delivery:
 
 def _time(seconds: int) -> datetime:
     return datetime.fromtimestamp(seconds, timezone.utc) if seconds < LAST_DAY.timestamp() else LAST_DAY
-
-
-def _result(error: BaseException | None) -> dict[str, Any]:
-    if error is None:
-        return {}
-    if isinstance(error, RetryAfter):
-        return {"retry_after": f"{error._seconds}s"}
-    return {"error": _reason(error), "park": isinstance(error, Park)}
-
-
-def _reason(error: BaseException) -> str:
-    """Return a text that the program accepts, whatever the error says."""
-    return "".join(traceback.format_exception_only(error))[:MAX_REASON].encode(errors="replace").decode().strip()

@@ -64,6 +64,20 @@ class Job:
     finish: Callable[[BaseException | None], None]
 
 
+def _refuse_generator_function(handler: object) -> None:
+    if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise Invalid(f"the handler {handler!r} contains yield, so it would never run; remove the yield", "invalid")
+
+
+def _require_finished(result: object, remedy_for_coroutine: str) -> None:
+    """Fail the attempt if a handler has returned work that nobody will run, so that its job is not acked (PY-7.14)."""
+    if inspect.iscoroutine(result):
+        result.close()
+        raise TypeError(f"the handler returned a coroutine; {remedy_for_coroutine}")
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError("the handler returned a generator, which nobody runs; loop over it in the handler")
+
+
 class Threads:
     """Calls a function. The threads last, so that each can keep a connection of its own.
 
@@ -74,6 +88,7 @@ class Threads:
     def __init__(self, handler: Callable[[Delivery], object], workers: int) -> None:
         if not callable(handler) or inspect.iscoroutinefunction(handler):
             raise Invalid(f"the handler {handler!r} is not a plain function; for async def, use open_async", "invalid")
+        _refuse_generator_function(handler)
         self.handler, self.workers = handler, workers
         self.jobs: queue.SimpleQueue[Job | None] = queue.SimpleQueue()
 
@@ -95,10 +110,7 @@ class Threads:
     def _work(self) -> None:
         while job := self.jobs.get():
             try:
-                result = self.handler(job.delivery)
-                if inspect.iscoroutine(result):  # its work was not done, so it must not be acked
-                    result.close()
-                    raise TypeError("the handler returned a coroutine; use open_async")
+                _require_finished(self.handler(job.delivery), "use open_async")
             except BaseException as error:
                 job.finish(error)
             else:
@@ -111,6 +123,7 @@ class Tasks:
     def __init__(self, handler: Callable[[Delivery], Awaitable[object]]) -> None:
         if not callable(handler):
             raise Invalid(f"the handler {handler!r} is not a function; pass it without calling it", "invalid")
+        _refuse_generator_function(handler)
         self.handler = handler
         self.loop, self.context = asyncio.get_running_loop(), contextvars.copy_context()
         self.tasks: dict[Job, asyncio.Task[None]] = {}
@@ -128,9 +141,10 @@ class Tasks:
 
     def _start(self, job: Job) -> None:
         async def handle() -> None:
-            result = self.handler(job.delivery)
+            result: object = self.handler(job.delivery)
             if inspect.isawaitable(result):  # else it has done its work, which must not be repeated
-                await result
+                result = await result
+            _require_finished(result, "await it")
 
         def finish(task: asyncio.Task[None]) -> None:
             del self.tasks[job]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextvars
 import logging
 import re
 from typing import Any
@@ -11,16 +12,34 @@ log = logging.getLogger("tundish")
 LEVELS = {"INFO": logging.INFO, "WARN": logging.WARNING, "ERROR": logging.ERROR}  # by their names in Go
 
 # Words of the notes that each child would repeat. tundish.publish starts a child for each call.
-REPEATED = (" is JSON text, ", " does not choose the inbox", " is on a shared file system")
+REPEATED = (
+    " is JSON text, ",
+    " does not choose the inbox",
+    " is on a shared file system",
+    "no subscription reads the queue ",
+    " is the name of a subscription, whose queue is ",
+)
 MAX_REMEMBERED = 1000  # of those notes
 
 _warned: dict[str, object] = {}
+_is_logging_note = contextvars.ContextVar("tundish_is_logging_note", default=False)
 
 
 def warn(note: str) -> None:
-    """Log a note. One that each child would repeat is logged once in a process."""
-    if not any(words in note for words in REPEATED) or _is_first(note):
+    """Log a note. One that each child would repeat is logged once in a process.
+
+    A log handler may itself publish or send the note. The notes of that call are dropped, or it would never end.
+    """
+    if _is_logging_note.get():
+        return
+    if any(words in note for words in REPEATED) and not _is_first(note):
+        return
+
+    token = _is_logging_note.set(True)
+    try:
         log.warning("%s", note)
+    finally:
+        _is_logging_note.reset(token)
 
 
 def _is_first(note: str) -> bool:

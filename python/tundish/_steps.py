@@ -18,7 +18,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime
 from importlib import metadata
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from ._child import Child, Single, forget_inherited, starting
 from ._errors import Error, Gone, Invalid
@@ -27,9 +27,6 @@ from ._here import Here
 from ._launch import Launch
 from ._notes import log_notes
 from ._values import Duration, HasID, Path, anchored, id_of, parameters, seconds, whole_seconds
-
-if TYPE_CHECKING:
-    from ._consumer import Consumer
 
 T = TypeVar("T")
 Steps = Generator["Future[Any]", Any, T]
@@ -59,7 +56,6 @@ class Core:
         self.program = program and anchored(program)
         self.closes = 0  # how often close was called
         self.on_close: set[Callable[[], None]] = set()
-        self.consumers: list[Consumer] = []  # those that take items, the oldest first
         self.child: Child | None = None
         self.single: Single | None = None  # instead of the child
         self.here = Here()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 import math
 import os
 import re
@@ -14,6 +15,19 @@ Duration: TypeAlias = float | timedelta | str
 Path: TypeAlias = str | os.PathLike[str]
 
 LONGEST = timedelta(days=36500)  # that the program takes
+
+
+class Omitted(enum.Enum):
+    """The default of an argument for which None is probably a mistake."""
+
+    OMITTED = enum.auto()
+
+    def __repr__(self) -> str:
+        return "..."
+
+
+OMITTED = Omitted.OMITTED
+Database: TypeAlias = Path | Omitted | None
 
 
 class HasID(Protocol):
@@ -71,10 +85,20 @@ def _time_text(value: object) -> str:
     return str(value)
 
 
-def one_database(database: Path | None, db: Path | None) -> Path | None:
-    if database is not None and db is not None:
+def one_database(database: Database, db: Database, config: Path | None) -> Path | None:
+    """Return the database that either argument names, or None if the configuration chooses it (PY-8.5)."""
+    named = [value for value in (database, db) if value is not None and not isinstance(value, Omitted)]
+    if len(named) > 1:
         raise Invalid("database and db were both given; leave one of them out", "invalid")
-    return db if database is None else database
+    if named:
+        return named[0]
+    if config is None and (database is None or db is None):
+        raise Invalid(
+            "the database is None, perhaps because an environment variable is not set;"
+            " give a path or a URL, or leave the argument out to use your personal inbox",
+            "invalid",
+        )
+    return None
 
 
 def id_of(item: int | HasID) -> int:
