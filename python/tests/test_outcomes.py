@@ -65,11 +65,12 @@ def test_handler_with_yield_is_refused(path: pathlib.Path, handler: Any) -> None
         asyncio.run(tundish.open_async(path).consume("jobs", handler))
 
 
+UNFINISHED_WORK = [(yields, "generator"), (yields_async, "generator"), (returns_list, "coroutine")]
+
+
 # Rules: PY-7.14
 @pytest.mark.parametrize("mode", ["thread", "task"])
-@pytest.mark.parametrize(
-    ("work", "kind"), [(yields, "generator"), (yields_async, "generator"), (returns_list, "coroutine")]
-)
+@pytest.mark.parametrize(("work", "kind"), UNFINISHED_WORK)
 def test_returned_work_fails_the_attempt(path: pathlib.Path, mode: str, work: Any, kind: str) -> None:
     (error,) = errors_after_one_attempt(path, work, mode)
     assert f"the handler returned a {kind}" in error
@@ -86,18 +87,18 @@ def group(errors: list[Any]) -> Any:
     return vars(builtins)["BaseExceptionGroup"]("tasks", [group(e) if isinstance(e, list) else e for e in errors])
 
 
+GROUPS = [
+    ([RetryAfter(5), [[RetryAfter(600)], RetryAfter(7)]], {"retry_after": "600s"}, False),
+    ([Park("a"), [Park("b")]], {"error": "tundish.Park: a; tundish.Park: b", "park": True}, False),
+    ([Park("a"), RetryAfter(5)], {"error": "tundish.Park: a; tundish.RetryAfter: 5", "park": False}, True),
+    ([RetryAfter(5), OSError("a")], {"error": "tundish.RetryAfter: 5; OSError: a", "park": False}, True),
+    ([OSError("a"), OSError("a")], {"error": "OSError: a", "park": False}, True),
+]
+
+
 # Rules: PY-7.13
 @needs_groups
-@pytest.mark.parametrize(
-    ("errors", "result", "is_logged"),
-    [
-        ([RetryAfter(5), [[RetryAfter(600)], RetryAfter(7)]], {"retry_after": "600s"}, False),
-        ([Park("a"), [Park("b")]], {"error": "tundish.Park: a; tundish.Park: b", "park": True}, False),
-        ([Park("a"), RetryAfter(5)], {"error": "tundish.Park: a; tundish.RetryAfter: 5", "park": False}, True),
-        ([RetryAfter(5), OSError("a")], {"error": "tundish.RetryAfter: 5; OSError: a", "park": False}, True),
-        ([OSError("a"), OSError("a")], {"error": "OSError: a", "park": False}, True),
-    ],
-)
+@pytest.mark.parametrize(("errors", "result", "is_logged"), GROUPS)
 def test_group_is_judged_by_its_leaves(errors: list[Any], result: dict[str, Any], is_logged: bool) -> None:
     assert (result_of(group(errors)), is_failure(group(errors))) == (result, is_logged)
 
