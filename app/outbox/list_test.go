@@ -134,13 +134,14 @@ func TestStatusCountsEntriesSweepsAndLeases(t *testing.T) {
 }
 
 // New names the field that cannot work.
-// Rules: OUT-13.8
+// Rules: OUT-13.8, LIB-2.17
 func TestNewNamesTheInvalidField(t *testing.T) {
 	bubble(t, func(r *rig) {
 		for name, o := range map[string]Options{
 			"lease_ttl":    {Config: Config{LeaseTTL: time.Second}},
 			"max_attempts": {Config: Config{MaxAttempts: -1}},
 			"max_backoff":  {Config: Config{RetryBackoff: time.Hour, MaxBackoff: time.Minute}},
+			"Drain":        {Drain: 30},
 			"malformed":    {Routes: []Route{{Workspace: "[a"}}},
 			"order":        {Routes: []Route{{Order: "random"}}},
 		} {
