@@ -28,6 +28,8 @@ type Sessions struct {
 	// Detached says that conversations run in a server, apart from the terminal or app that shows
 	// them, and go on there after the user has left. Such a host needs Loaded, Opening and FolderOf.
 	Detached bool
+	// ServerOutlivesRuns says that an unattended run may be known only by a server's process, which does not end with it.
+	ServerOutlivesRuns bool
 
 	StartEvent string // the event at which a conversation begins
 	EndEvent   string // the event at which a hook closes the session; see [Host.HooksEnd]
@@ -107,6 +109,17 @@ type Sessions struct {
 	WakesByStderr bool
 }
 
+// ConversationOfToolCall returns the id of the conversation that has called an MCP tool, or "" if the host does
+// not send it. meta is the call's _meta. Codex and opencode 2 send the id, because their conversations share a server.
+func ConversationOfToolCall(meta map[string]any) string {
+	for _, key := range []string{"threadId", "ai.opencode/sessionID"} {
+		if id, ok := meta[key].(string); ok {
+			return id
+		}
+	}
+	return ""
+}
+
 // Mode is how a host runs.
 type Mode uint8
 
@@ -139,5 +152,5 @@ func (h Host) ContinuationLimit(getenv func(string) string) int64 {
 // if the hooks run with --auto, which gives sessions automatic names. Without it, sessions are
 // named by a role, and need that hook only if the host's process can outlive them.
 func (h Host) HooksEnd(auto bool) bool {
-	return h.Sessions.EndEvent != "" && (auto || h.Sessions.Detached)
+	return h.Sessions.EndEvent != "" && (auto || h.Sessions.Detached || h.Sessions.ServerOutlivesRuns)
 }

@@ -161,7 +161,7 @@ func (plan *Plan) review(ctx context.Context, o *Outcome) {
 	if r.Remove {
 		o.Remains = plan.remains(ctx, o.Host, o.Changes[0])
 	} else {
-		o.VersionProblems = o.Host.CheckVersion(ctx, o.After.Wakes)
+		o.VersionProblems = o.Host.CheckVersion(ctx, o.After)
 	}
 	if r.Allow == settings.On && o.Host.CanAllow(r.Place) {
 		plan.reviewAllow(o)

@@ -36,13 +36,13 @@ func (c *initCall) preview(plan *setup.Plan) error {
 }
 
 // previewChange prints the new file to standard output, and the diff to standard error. On a terminal it
-// prints only the diff.
+// prints only the diff. So it does for a companion, because the output may be saved as the file of hooks.
 func previewChange(env *cli.Env, change *settings.Change) error {
 	screen := env.IsScreen(env.Stdout)
 	switch {
-	case !screen:
+	case !screen && !change.IsCompanion:
 		env.Print("%s", change.Text())
-	case !change.IsEmpty():
+	case screen && !change.IsEmpty():
 		env.Print("%s would change:\n%s", change.Path, change.Diff())
 	}
 	if err := env.Flush(); err != nil {

@@ -37,7 +37,7 @@ func CheckHooks(ctx context.Context, deps setup.Deps, r setup.Request) (reports 
 func checkHooksOf(ctx context.Context, deps setup.Deps, r setup.Request, h settings.Settings) settings.Report {
 	report := h.Check(r.Place, settings.Expected{Subscriber: r.Role, Wake: r.Wake == settings.On && h.CanWakeAt(r.Place)})
 	adviseInit(ctx, deps, h, r.Place, r.Role, &report)
-	report.Add(h.CheckVersion(ctx, report.Wakes)...)
+	report.Add(h.CheckVersion(ctx, report)...)
 	report.Add(checkSubscriber(ctx, deps, report)...)
 
 	flags := deps.Database.GlobalFlags()

@@ -81,7 +81,7 @@ func (d *diagnosis) checkHost(ctx context.Context, h settings.Settings, place se
 	}
 
 	effective := &reports[len(reports)-1] // the project's hook takes the place of the user's
-	effective.Add(h.CheckVersion(ctx, slices.ContainsFunc(reports, func(r settings.Report) bool { return r.Wakes }))...)
+	effective.Add(h.CheckVersion(ctx, reports...)...)
 	if effective.InPlace {
 		d.checkPermissions(h, place, *effective)
 		var ifMissing settings.State

@@ -74,6 +74,7 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 	r.Subscriber = cmp.Or(expected.Subscriber, r.Subscriber)
 	r.checkProgram(found, repair)
 	r.checkScriptsAreCurrent(s, p, repair)
+	r.checkCompanion(s, p, repair)
 	if i := slices.IndexFunc(found, func(installed hook) bool { return installed.unguarded }); i >= 0 {
 		what := r.positionOf(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
 		r.Add(Finding{Note, what, repair})

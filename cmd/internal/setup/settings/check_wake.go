@@ -53,6 +53,9 @@ func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool
 func (r *Report) checkWakeFiles(s Settings, p Place, required bool, repair string) {
 	var there []string
 	for _, other := range s.wakeFiles {
+		if other.isHostsCopy {
+			continue
+		}
 		_, found, err := s.read(other, p)
 		if err != nil || len(found) == 0 {
 			if len(there) > 0 || required {

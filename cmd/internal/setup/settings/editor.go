@@ -18,6 +18,7 @@ type managedFile struct {
 
 	private     bool   // the host refuses the file if others may read it
 	readsUTF16  bool   // the host also reads the file in UTF-16
+	isHostsCopy bool   // the host copies tundish's entry here from another file, so init only ever removes it
 	reorderNote string // what the user must do after other hooks have moved up in the file; may be empty
 }
 

@@ -50,8 +50,9 @@ type Report struct {
 	// SwitchedOff has those of Findings that name a setting which turns the hooks, or waking, off.
 	SwitchedOff []Finding `json:"-"`
 
-	role   string
-	absent bool // there is no hook, and no error
+	role             string
+	absent           bool      // there is no hook, and no error
+	missingCompanion []Finding // applies only to the versions of the host that need the file
 }
 
 // Add adds findings. If one of them is wrong, the hook does not deliver.

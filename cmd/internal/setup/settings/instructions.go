@@ -25,6 +25,16 @@ type instructionFiles struct {
 	// paths returns the file that the host reads now, and then those that it may read instead.
 	paths func(Place) []string
 	own   bool // the file is only for tundish
+
+	// limits returns a note if some versions of the host do not read the file at path. It may be nil.
+	limits func(p Place, path string) []Finding
+}
+
+func (f instructionFiles) limitsOf(p Place, path string) []Finding {
+	if f.limits == nil {
+		return nil
+	}
+	return f.limits(p, path)
 }
 
 // ownInstructionFile describes a file that is only for tundish, in a host's folder of instructions.
@@ -103,6 +113,9 @@ func (s Settings) PlanInstructions(p Place, text string) (changes []*Change, not
 		return nil, "your edits of the instructions in " + in.path + " stay", nil
 	}
 	note = "agents may act on mail as " + in.path + " says; you can edit that"
+	for _, limit := range s.instructions.limitsOf(p, in.path) {
+		note += "; " + limit.What + "; " + limit.Remedy
+	}
 	if in.Body == text {
 		return nil, note, nil
 	}
@@ -154,11 +167,11 @@ func (s Settings) CheckInstructions(p Place, text, again string) []Finding {
 	case at > 0:
 		return []Finding{{Note, s.Title + " reads " + all[0].path + ", and not the instructions in " + all[at].path, "run " + again}}
 	case all[0].Edited:
-		return []Finding{good("your edited instructions in " + all[0].path + " say what mail may ask")}
+		return append(s.instructions.limitsOf(p, all[0].path), good("your edited instructions in "+all[0].path+" say what mail may ask"))
 	case all[0].Body != text:
 		return []Finding{{Note, "the instructions in " + all[0].path + " are outdated: they are from another version, user or inbox", "run " + again}}
 	}
-	return []Finding{good("the instructions in " + all[0].path + " say what mail may ask")}
+	return append(s.instructions.limitsOf(p, all[0].path), good("the instructions in "+all[0].path+" say what mail may ask"))
 }
 
 // instructionsPreview returns a command that prints the instructions as a block for a file with other text.

@@ -10,36 +10,42 @@ import (
 )
 
 // opencode describes the settings of opencode. One plugin pulls the mail. A second one wakes sessions; it is
-// a plugin of the terminal interface, because only that knows which session is on the screen.
+// a plugin of the terminal interface, because only that knows which session is on the screen. Both
+// serve opencode 1 and 2, but version 2 loads their parts for the terminal through the companion.
 func opencode() Settings {
 	inUserFolder := func(name string) location {
 		return location{variable: "XDG_CONFIG_HOME", folder: ".config", name: "opencode/" + name}
 	}
 	hooks := inUserFolder("plugins/tundish.js")
 	hooks.project, hooks.inSubfolder = ".opencode/plugins/tundish.js", true
+	terminal := inUserFolder("plugins/tundish-tui/tui.js")
+	terminal.project = ".opencode/plugins/tundish-tui/tui.js"
 	waiter := script{host: "opencode", text: opencodeWakeText, sums: []string{
 		"ba248d7d0efea57c3b7c3c62ee16c22aa1e6a561d17c5fb8dd1257f4ac145528",
 		"dc5702b7e0a89eed9647d02c8b096b371101f5a7e219e0031db0d153138da75c",
 		"41f34482427204fd8bbaa52625b95b105cfbee0a6d286ee664cd42cce931fbae",
 		"19edd7e88c57f05974d7ccab809957eaec8faf456664eb6125f0450d2a8f055d",
+		"b0ade3e5afc7fa21f48c0bca74f47b27fc79afac5958d7190304c266505c9c51",
 	}}
 
 	return Settings{
 		Host: host.Opencode(), Start: "opencode",
-		hookFile: managedFile{location: hooks},
+		hookFile:  managedFile{location: hooks},
+		companion: &companion{managedFile: managedFile{location: terminal, editor: fixedScript{opencodeTerminalText}}, since: "2.0.0"},
 		wakeFiles: []managedFile{
 			{location: inUserFolder("tundish-wake.js"), editor: waiter},
+			{location: inUserFolder("cli.json"), editor: jsonListEntry{"plugins", "./tundish-wake.js"}, isHostsCopy: true},
 			{location: inUserFolder("tui.json"), editor: jsonListEntry{"plugin", "./tundish-wake.js"}},
 		},
-		instructions: instructionFiles{paths: opencodeInstructionPaths},
-		versions: versionRange{
-			needs:  []need{{since: "1.3.6", without: "its terminal interface loads no plugins, so mail wakes no session", forWaking: true}},
-			tooNew: "2.0.0", tooNewText: "cannot load tundish's plugins, so its sessions get no mail and are not woken",
-			tooNewRemedy: "use opencode 1, or send prompts with the outbox; see tundish docs opencode",
-		},
+		instructions: instructionFiles{paths: opencodeInstructionPaths, limits: opencodeInstructionLimits},
+		versions: versionRange{needs: []need{
+			{since: "2.0.19", lostIn: "2.0.0", without: "its plugins cannot tell its sessions apart, so mail may reach the wrong one"},
+			{since: "1.3.6", without: "its terminal interface loads no plugins, so mail wakes no session", forWaking: true},
+			{since: "1.3.4", without: "it cannot load tundish's plugin, so its sessions get no mail"},
+		}},
 		checkSwitches: checkOpencodeSwitches,
 		manualSteps: func(Place) []string {
-			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
+			return []string{"with a plugin there, opencode 1 installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
 		},
 	}.withScript(script{text: opencodePluginText, sums: []string{
 		"65b496ef51b77e25eed45018257a6b8e2f6e5398f3071cd7e5693ca47ac701b8",
@@ -48,6 +54,7 @@ func opencode() Settings {
 		"806e85037f64e3900b1d83a9b673e1a5b5a27fb6a3b77a7f4ba2f0b162a4ee43",
 		"889b4f4efbf16c7986c48fd37128bd2dcb0e0143501404f76c8c08b16e23e517",
 		"fecd3fc0bb1e0f18ea0a02e9a612b4222dbd8ccb4a8ebab445f0e9830eda8705",
+		"053aab85b35d83a2d76fe4a153d948d09a61e2e4d180ba021cb6a61ff832b4dd",
 	}})
 }
 
@@ -62,11 +69,26 @@ func checkOpencodeSwitches(p Place, wakes bool) []Finding {
 	if enabled, file := lastSetting(files, "plugin_enabled", "tundish-wake"); wakes && enabled == "false" {
 		found = append(found, bad("plugin_enabled in "+file+" turns tundish-wake off, so that mail wakes no session", "set it to true"))
 	}
+
+	// opencode 2 turns a plugin off with an entry in a list.
+	user := opencode().userFolder(p)
+	for _, plugin := range []struct{ file, entry string }{
+		{filepath.Join(user, "opencode.json"), "-tundish"},
+		{filepath.Join(user, "opencode.jsonc"), "-tundish"},
+		{filepath.Join(user, "cli.json"), "-tundish-tui"},
+	} {
+		if !p.Project && slices.Contains(listIn(plugin.file, "plugins"), plugin.entry) {
+			found = append(found, bad("plugins in "+plugin.file+" has "+plugin.entry+", so that sessions get no mail", "take it out of the list"))
+		}
+	}
 	return found
 }
 
 //go:embed opencode_plugin.js
 var opencodePluginText string
+
+//go:embed opencode_tui.js
+var opencodeTerminalText string
 
 //go:embed opencode_wake.js
 var opencodeWakeText string
@@ -84,4 +106,13 @@ func opencodeInstructionPaths(p Place) []string {
 		slices.Reverse(files)
 	}
 	return files
+}
+
+// opencodeInstructionLimits returns a note if the instructions are in CLAUDE.md, which only version 1 reads (SES-19.7).
+func opencodeInstructionLimits(p Place, path string) []Finding {
+	own := filepath.Join(opencode().userFolder(p), "AGENTS.md")
+	if path == own {
+		return nil
+	}
+	return []Finding{{Note, "opencode 2 does not read " + path, "if you use that version, create " + own + " as a copy of it"}}
 }

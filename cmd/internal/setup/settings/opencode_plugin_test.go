@@ -13,7 +13,7 @@ import (
 // opencodeDriver plays opencode for the plugin, with the events of version 1.19.5. Each argument is a step. For each, the
 // driver prints what the model has got: "mail", the ids that were named, or "-". Mail waits from the second step on.
 const opencodeDriver = `
-import { TundishPlugin } from "./plugin.mjs"
+import plugin from "./plugin.mjs"
 import { writeFileSync } from "node:fs"
 
 const sessionID = "ses_1"
@@ -26,7 +26,7 @@ const lastMessages = {
   "idle-after-a-refused-tool": { ...answer, finish: "tool-calls" },
 }
 let step, got
-const hooks = await TundishPlugin({ directory: process.cwd(), client: { session: {
+const hooks = await plugin.server({ directory: process.cwd(), client: { session: {
   get: async () => ({ data: {} }),
   messages: async () => ({ data: [{ info: lastMessages[step] }] }),
   prompt: async ({ body }) => (got = body.parts[0].text),

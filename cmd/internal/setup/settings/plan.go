@@ -47,7 +47,10 @@ func (s Settings) PlanInstall(p Place, options Options) ([]*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	changes := []*Change{first}
+	changes, err := s.planCompanion(p, options, []*Change{first})
+	if err != nil {
+		return nil, err
+	}
 
 	// The first of wakeFiles is tundish's own script. If it is not installed, any setting in the
 	// other files was made by the user, and must stay.
@@ -58,7 +61,7 @@ func (s Settings) PlanInstall(p Place, options Options) ([]*Change, error) {
 		options.Wake = Unchanged
 	}
 	for _, m := range s.wakeFiles {
-		if options.Wake != On && !s.hasEntries(m, p) {
+		if m.isHostsCopy || options.Wake != On && !s.hasEntries(m, p) {
 			continue
 		}
 		c, err := s.planFile(m, p, options)
@@ -125,7 +128,10 @@ func (s Settings) PlanRemoval(p Place) ([]*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.planWakeFilesRemoval(p, slices.Insert(changes, 0, c))
+	if changes, err = s.planCompanionRemoval(p, slices.Insert(changes, 0, c)); err != nil {
+		return nil, err
+	}
+	return s.planWakeFilesRemoval(p, changes)
 }
 
 // planWakeFilesRemoval appends the changes that take tundish out of the host's wakeFiles.

@@ -26,7 +26,8 @@ type Settings struct {
 	standaloneFlag    string // a flag of Start without which hooks do not get the session's variables
 	runsInsideAnother bool   // the host runs in the hooks of another, so init sets it up only if it is named
 
-	hookFile managedFile
+	hookFile  managedFile
+	companion *companion // nil if the host needs none
 	// wakeFiles are further files that wake idle sessions, in the order in which they are written. A host
 	// has either these or wakeEvents.
 	wakeFiles []managedFile

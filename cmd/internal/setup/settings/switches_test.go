@@ -34,6 +34,9 @@ func TestSettingsThatTurnHooksOffAreFound(t *testing.T) {
 		{"copilot", ".copilot/settings.json", `{"extensions": {"disabledExtensions": ["user:tundish"]}}`, "disabledExtensions"},
 		{"opencode", "$OPENCODE_PURE", "true", "OPENCODE_PURE"},
 		{"opencode", ".local/state/opencode/kv.json", `{"plugin_enabled": {"tundish-wake": false}}`, "plugin_enabled"},
+		{"opencode", ".config/opencode/opencode.json", `{"plugins": ["-tundish"]}`, "has -tundish,"},
+		{"opencode", ".config/opencode/cli.json", `{"plugins": ["-tundish-tui"]}`, "has -tundish-tui"},
+		{"opencode", ".config/opencode/cli.json", `{"plugins": ["-other", "./tundish-wake.js"]}`, ""},
 		{"pi", pi, `{"extensions": ["", "-./extensions/tundish.js", "+extensions/tundish.js"]}`, "no mail arrives"},
 		{"pi", pi, `{"extensions": ["-~/.pi/agent/extensions/tundish-wake.js"]}`, "wakes no session"},
 		{"pi", pi, `{"extensions": ["!**/tundish.{js,ts}"]}`, "no mail arrives"},
@@ -85,7 +88,11 @@ func TestVersionsOutsideTheRangeAreFound(t *testing.T) {
 		{"codex", "0.148.0", false, ""},
 		{"codex", "0.0.0", true, ""},
 		{"claude-code", "2.1.99", false, "2.1.99 is too old"},
-		{"opencode", "10.0.0", false, "cannot load"},
+		{"opencode", "1.3.3", false, "upgrade it to 1.3.4"},
+		{"opencode", "1.3.4", false, ""},
+		{"opencode", "1.19.6", true, ""},
+		{"opencode", "2.0.0", false, "upgrade it to 2.0.19"},
+		{"opencode", "2.0.19", true, ""},
 	} {
 		h, _ := Find(c.host)
 		got := ""

@@ -17,10 +17,6 @@ import (
 type versionRange struct {
 	needs []need // the newest first
 
-	// tooNew is the first version that tundish cannot use, or "". tooNewText says why, after the
-	// host's name and version, and tooNewRemedy says what to do.
-	tooNew, tooNewText, tooNewRemedy string
-
 	// folderVariable moves the folder in which the host leaves files even if it only prints its
 	// version. It may be empty.
 	folderVariable string
@@ -29,6 +25,7 @@ type versionRange struct {
 // need is something that tundish needs of a host.
 type need struct {
 	since     string // the first version that has it
+	lostIn    string // the earlier version from which it was missing; empty if all before since lack it
 	without   string // what happens in earlier versions
 	forWaking bool   // it matters only if mail wakes sessions
 
@@ -36,14 +33,26 @@ type need struct {
 	preventsHarm bool
 }
 
-// CheckVersion returns a finding if the host on the PATH cannot run the hooks (SETUP-6.7). wakes is true if
-// they include those that wake sessions. It reports nothing if the host's program is missing, or does
-// not name its version in time. Unlike Check, it starts that program.
-func (s Settings) CheckVersion(ctx context.Context, wakes bool) []Finding {
+func (n need) isMissingFrom(version string) bool {
+	return isOlder(version, n.since) && !isOlder(version, n.lostIn)
+}
+
+// CheckVersion returns what keeps the host on the PATH from running the hooks that the reports describe
+// (SETUP-6.7). It reports nothing if the host's program is missing, or does not name its version in
+// time. Unlike Check, it starts that program.
+func (s Settings) CheckVersion(ctx context.Context, reports ...Report) []Finding {
 	if s.versions.needs == nil {
 		return nil
 	}
-	return s.versions.check(s.Title, s.installedVersion(ctx), wakes)
+	version := s.installedVersion(ctx)
+	found := s.versions.check(s.Title, version, slices.ContainsFunc(reports, func(r Report) bool { return r.Wakes }))
+
+	if needsCompanion := s.companion != nil && !isOlder(version, s.companion.since); needsCompanion {
+		for _, r := range reports {
+			found = append(found, r.missingCompanion...)
+		}
+	}
+	return found
 }
 
 // RefuseVersion returns an error if the hooks would do harm in the host on the PATH (SETUP-6.12). Like
@@ -84,10 +93,7 @@ func (r versionRange) check(title, version string, wakes bool) []Finding {
 	if version == "" || version == "0.0.0" {
 		return nil
 	}
-	if r.tooNew != "" && !isOlder(version, r.tooNew) {
-		return []Finding{bad(title+" "+version+" "+r.tooNewText, r.tooNewRemedy)}
-	}
-	lacking := slices.DeleteFunc(slices.Clone(r.needs), func(n need) bool { return n.forWaking && !wakes || !isOlder(version, n.since) })
+	lacking := slices.DeleteFunc(slices.Clone(r.needs), func(n need) bool { return n.forWaking && !wakes || !n.isMissingFrom(version) })
 	if len(lacking) == 0 {
 		return nil
 	}

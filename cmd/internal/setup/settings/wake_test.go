@@ -2,7 +2,9 @@ package settings
 
 import (
 	"bytes"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -210,6 +212,9 @@ func TestExtraFilesForWakeComeAndGoWithIt(t *testing.T) {
 			}
 			if got := string(desk{path: file}.read(t)); strings.HasSuffix(file, ".json") && got != before {
 				t.Errorf("%s is %q, want %q", file, got, before)
+			}
+			if companion := d.host.companion; companion != nil {
+				os.Remove(filepath.Dir(companion.path(d.place))) // init removes the folder if it is empty
 			}
 			if d.wakes(t) || d.files(t) != ".\n" {
 				t.Errorf("%s leaves %s", host, d.files(t))

@@ -1,6 +1,6 @@
 // Package hosttest proves that agents get and answer mail inside their real hosts: Claude
-// Code, Codex, Gemini CLI, opencode, Copilot CLI, pi, and gaff inside Claude Code. Its tests
-// run on Linux when TUNDISH_HOSTS names the folder into which they were installed, as
+// Code, Codex, Gemini CLI, opencode 1 and 2, Copilot CLI, pi, and gaff inside Claude Code. Its
+// tests run on Linux when TUNDISH_HOSTS names the folder into which they were installed, as
 // `make hosts` does, and fail there if one is missing; `make test` only compiles them.
 // TUNDISH_PROGRAM is the program under test.
 //

@@ -31,7 +31,15 @@ type parent interface {
 }
 
 func agents() []agent {
-	return []agent{claude{}, codex{}, gemini{}, opencode{}, gaff{}, copilot{}, pi{}}
+	return []agent{claude{}, codex{}, gemini{}, opencode{}, opencode2{}, gaff{}, copilot{}, pi{}}
+}
+
+// label is the name of a host's subtests.
+func label(h agent) string {
+	if h == (opencode2{}) {
+		return "opencode2"
+	}
+	return h.name()
 }
 
 // marketplace is the root of the repository.
@@ -121,7 +129,7 @@ func TestHosts(t *testing.T) {
 	all := new(table)
 	t.Cleanup(all.print)
 	for _, h := range agents() {
-		t.Run(h.name(), func(t *testing.T) {
+		t.Run(label(h), func(t *testing.T) {
 			version := all.version(t, h)
 			for _, e := range append(h.events(), event{name: "session", when: always}) {
 				t.Run(e.name, func(t *testing.T) {

@@ -21,7 +21,7 @@ const (
 )
 
 // sleepers are the hosts whose idle sessions mail can wake.
-func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, copilot{}, pi{}} }
+func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, opencode2{}, copilot{}, pi{}} }
 
 // TestMailWakesAnIdleSession has a session of a role in which nobody types. Mail wakes it that is
 // there at the start, and later mail. Each mail takes a request, and its ack another one.
@@ -71,7 +71,7 @@ func TestMailWakesAnIdleSession(t *testing.T) {
 func each[H agent](t *testing.T, hosts []H, test func(*testing.T, H)) {
 	installed(t)
 	for _, h := range hosts {
-		t.Run(h.name(), func(t *testing.T) {
+		t.Run(label(h), func(t *testing.T) {
 			t.Parallel()
 			test(t, h)
 		})

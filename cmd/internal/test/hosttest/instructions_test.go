@@ -28,11 +28,12 @@ func TestInstructionsReachTheModel(t *testing.T) {
 		{gemini{}, ".gemini/GEMINI.md"},
 		{opencode{}, ".config/opencode/AGENTS.md"},
 		{opencode{}, ".claude/CLAUDE.md"},
+		{opencode2{}, ".config/opencode/AGENTS.md"},
 		{copilot{}, ".copilot/copilot-instructions.md"},
 		{pi{}, ".pi/agent/AGENTS.md"},
 		{pi{}, ".pi/agent/CLAUDE.md"},
 	} {
-		t.Run(c.host.name()+"-"+filepath.Base(c.file), func(t *testing.T) {
+		t.Run(label(c.host)+"-"+filepath.Base(c.file), func(t *testing.T) {
 			t.Parallel()
 			r := newRun(t, c.host)
 			file := filepath.Join(r.home, c.file)

@@ -74,7 +74,7 @@ func TestSessionAnswersUnderItsOwnName(t *testing.T) {
 		s.unattended(answered)
 		r.stored(s.name, person, awkward)
 		s.signs(h.tool)
-		if h != (opencode{}) && h != (pi{}) { // which by default run tundish with any flags
+		if !isOpencode(h) && h != (pi{}) { // which by default run tundish with any flags
 			s.confined()
 		}
 	})

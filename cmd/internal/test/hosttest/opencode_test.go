@@ -152,16 +152,16 @@ func answerCompletions(w http.ResponseWriter, q question, calls []call) {
 
 // On the home screen, the plugin opens a conversation for the mail.
 func TestMailKeepsTheDraftOnTheHomeScreenOfOpencode(t *testing.T) {
-	installed(t)
 	t.Parallel()
-	h := opencode{}
-	r := newRun(t, h).setUp()
-	s := r.newSession("app.opencode")
-	s.launch(r, h, "app", h.command(r, event{}))
-	r.waits(1)
-	r.tmux("send-keys", "-lt", s.pane, "half a thought")
-	s.await("half a thought")
-	r.tundish("send", s.name, "MAIL-meanwhile")
-	s.await(reply)
-	s.await("half a thought")
+	each(t, []agent{opencode{}, opencode2{}}, func(t *testing.T, h agent) {
+		r := newRun(t, h).setUp()
+		s := r.newSession("app.opencode")
+		s.launch(r, h, "app", h.command(r, event{}))
+		r.waits(1)
+		r.tmux("send-keys", "-lt", s.pane, "half a thought")
+		s.await("half a thought")
+		r.tundish("send", s.name, "MAIL-meanwhile")
+		s.await(reply)
+		s.await("half a thought")
+	})
 }

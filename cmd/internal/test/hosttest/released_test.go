@@ -15,7 +15,7 @@ import (
 // 8954868 wrote. With today's program they still deliver, also without a terminal, and wake.
 func TestReleasedHooksStillDeliverAndWake(t *testing.T) {
 	t.Parallel()
-	released := slices.DeleteFunc(named(), func(h agent) bool { return h == pi{} })
+	released := slices.DeleteFunc(named(), func(h agent) bool { return h == pi{} || h == opencode2{} })
 	each(t, released, func(t *testing.T, h agent) {
 		r := newRun(t, h)
 		written, err := txtar.ParseFile(filepath.Join("testdata", "released", h.name()+".txtar"))

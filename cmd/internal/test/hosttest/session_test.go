@@ -33,7 +33,7 @@ func (r *run) open(h agent, folder, name string) *session {
 // screen, and opencode drops the keys that arrive at that moment.
 func (r *run) openWithMail(h agent, folder, name string) *session {
 	r.t.Helper()
-	if h != (opencode{}) {
+	if !isOpencode(h) {
 		return r.open(h, folder, name)
 	}
 	s := r.newSession(name)
