@@ -11,7 +11,7 @@ $(PEERS)/node_modules/opencode-ai:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
 
 $(PEERS)/opencode2/node_modules:
-	npm install --prefix $(PEERS)/opencode2 --no-fund --no-audit --ignore-scripts @opencode/cli@2.2.5
+	npm install --prefix $(PEERS)/opencode2 --no-fund --no-audit --ignore-scripts $(HOST_opencode2)
 
 # With CI=true, the test fails without Chromium, where it would skip itself and pass.
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
@@ -85,19 +85,20 @@ ONLY  ?= .
 
 HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
 
-HOST_claude-code     := @anthropic-ai/claude-code@2.1.358
-HOST_claude-sdk      := @anthropic-ai/claude-agent-sdk@0.3.358
+HOST_claude-code     := @anthropic-ai/claude-code@2.1.361
+HOST_claude-sdk      := @anthropic-ai/claude-agent-sdk@0.3.361
 HOST_claude-python   := claude-agent-sdk==0.2.205
-HOST_codex           := @openai/codex@0.177.3
+HOST_codex           := @openai/codex@0.182.0
 HOST_gemini          := @google/gemini-cli@0.72.0
 HOST_copilot         := @github/copilot@1.0.102
-HOST_opencode        := opencode-ai@1.19.5
+HOST_opencode        := opencode-ai@1.19.6
 HOST_opencode-plugin := @opencode-ai/plugin@1.19.3
+HOST_opencode2       := @opencode/cli@2.2.5
 HOST_pi              := @earendil-works/pi-coding-agent@1.10.0
 HOST_pi-node         := nodejs=22
 HOST_gaff            := gaffr==0.1.4
 
-hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff claude-sdk-python) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
+hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin opencode2 pi) pi-node/bin/node gaff/bin/gaff claude-sdk-python) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
 		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./cmd/internal/test/hosttest
 
