@@ -32,7 +32,8 @@ func TestDelayedPublishReturnsItsNumber(t *testing.T) {
 	if len(waits) != 3 {
 		t.Fatalf("%+v", waits)
 	}
-	if w := waits[0]; w.At < before+7200 || w.At > after+7200 || w.ExpiresAt != w.At+86400-7200 || *w.Key != "k" || string(w.Payload) != "1" {
+	// The delay is rounded up to a whole second.
+	if w := waits[0]; w.At < before+7200 || w.At > after+1+7200 || w.ExpiresAt != w.At+86400-7200 || *w.Key != "k" || string(w.Payload) != "1" {
 		t.Errorf("%+v", w)
 	}
 	if w := waits[1]; w.At != 4088991600 || w.ExpiresAt != 0 {
