@@ -21,11 +21,13 @@ const FailurePrefix = "failure/"
 
 const maxFailureBytes = 1024
 
-// Failure returns the record of why the lease's attempt failed. The reason is sanitized and cut to
-// 1 KiB but never rejected, because a nack must succeed whatever its error text is.
+// Failure returns the record of why the lease's attempt failed. The reason is sanitized, has its
+// passwords masked, and is cut to 1 KiB. It is never rejected, because a nack must succeed whatever
+// its error text is.
 func (l Lease) Failure(reason string, now int64) Failure {
 	const cut = "…"
 	reason = strings.TrimSpace(Strip(strings.ToValidUTF8(reason, "\uFFFD")))
+	reason = domain.MaskPasswords(domain.Truncate(reason, 2*maxFailureBytes)) // a password may span the final cut
 	if len(reason) > maxFailureBytes {
 		reason = domain.Truncate(reason, maxFailureBytes-len(cut)) + cut
 	}

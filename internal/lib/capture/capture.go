@@ -16,6 +16,9 @@ import (
 // whole error below outbox.MaxErrorBytes.
 const MaxQuote = 768
 
+// maxLoginBytes is how long the user and the password of an address may be, and still be found if an excerpt begins in them.
+const maxLoginBytes = 256
+
 // Tail is a writer that keeps the end of its text.
 type Tail struct {
 	kept          []byte   // the last MaxQuote bytes, and the whole of any secret or login that overlaps them
@@ -51,7 +54,7 @@ func (t *Tail) LastLine() string {
 // Text returns the last MaxQuote bytes without escape sequences and hidden characters. A carriage return ends a
 // line. The text may show a secret: see Censor.
 func (t *Tail) Text() string {
-	text := maskPasswords(string(t.kept))[max(0, len(t.kept)-MaxQuote):]
+	text := domain.MaskPasswords(string(t.kept))[max(0, len(t.kept)-MaxQuote):]
 	return inbox.Strip(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n"))
 }
 
@@ -70,7 +73,7 @@ func (t *Tail) Censor(excerpt string) string {
 	if t.endShowsSecret() || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
 		return "(the output shows a secret and is withheld)"
 	}
-	return maskPasswords(excerpt)
+	return domain.MaskPasswords(excerpt)
 }
 
 // endShowsSecret reports whether a secret may overlap the last MaxQuote bytes.
@@ -87,7 +90,7 @@ func (t *Tail) quote(part []byte) string {
 	if t.endShowsSecret() {
 		return withheld
 	}
-	end := strings.TrimSpace(maskPasswords(string(part))[max(0, len(part)-MaxQuote):])
+	end := strings.TrimSpace(domain.MaskPasswords(string(part))[max(0, len(part)-MaxQuote):])
 	text := domain.Escape(strings.ToValidUTF8(end, "\uFFFD"))
 	if start := len(text) - MaxQuote; start > 0 {
 		for start < len(text) && !utf8.RuneStart(text[start]) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
@@ -53,9 +54,12 @@ func Echoes(text string, u *url.URL) string {
 	return text
 }
 
-// Text returns a text in which each HTTP address is shortened as by [Address]. An address ends before a space,
-// a quotation mark or a backslash, and punctuation at its end belongs to the sentence.
-func Text(text string) string {
+// Text returns a text in which each HTTP address is shortened as by [Address], and passwords are masked.
+func Text(text string) string { return domain.MaskPasswords(shortenAddresses(text)) }
+
+// shortenAddresses shortens each HTTP address in a text. An address ends before a space, a quotation mark or a
+// backslash, and punctuation at its end belongs to the sentence.
+func shortenAddresses(text string) string {
 	var b strings.Builder
 	for {
 		before, rest, found := strings.Cut(text, "://")
@@ -71,7 +75,8 @@ func Text(text string) string {
 
 		address, _ := cutAny(rest, " \t\r\n\"'`<>\\")
 		address = strings.TrimRight(address, ".,:;)]}")
-		host, tail := cutAny(address, "/?#")
+		masked := strings.TrimPrefix(domain.MaskPasswords("://"+address), "://") // a slash in a password does not end the host
+		host, tail := cutAny(masked, "/?#")
 		path, query := cutAny(tail, "?#")
 		b.WriteString(host[strings.LastIndex(host, "@")+1:] + hidePath(path, query != ""))
 		text = rest[len(address):]

@@ -26,6 +26,21 @@ func TestTextKeepsOnlySchemeAndHostOfEachAddress(t *testing.T) {
 	}
 }
 
+// Rules: OUT-15.17
+func TestTextMasksPasswords(t *testing.T) {
+	for text, want := range map[string]string{
+		"cannot reach postgres://shop:s3cret@db/shop": "cannot reach postgres://shop:******@db/shop",
+		"host=db password=s3cret: refused":            "host=db password=******* refused",
+		"https://ann:s3/cret@h/key":                   "https://h/…",
+		`password=******\u000anext line`:              `password=******\u000anext line`,
+		`http://h:81\u000aann@example.com`:            `http://h:81\u000aann@example.com`,
+	} {
+		if got := Text(text); got != want {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		}
+	}
+}
+
 // Rules: OUT-15.26
 func TestEchoesRemovesTheLongPartsOfAnAddress(t *testing.T) {
 	address, err := url.Parse("https://h/in/1234567/open%20sesame?v=2&sig=a%2Bb%2Bc%2Bd%2Be")
