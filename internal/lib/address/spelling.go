@@ -13,7 +13,7 @@ import (
 // expands. Such paths come from files of variables and from service definitions, which no shell reads. It accepts
 // any path if there is a file at resolved, where the path leads (CFG-3.4, CFG-3.7).
 func CheckSpelling(path, resolved string) error {
-	mistake := cmp.Or(checkEnds(path), checkExpanded(path))
+	mistake := cmp.Or(checkEnds(path), checkExpanded(path, resolved))
 	if mistake == nil {
 		return nil
 	}
@@ -77,8 +77,8 @@ func mayHavePassword(text string) bool {
 // checkExpanded returns an error for a path with a part that only a shell would expand, such as $HOME or ~ann.
 // tundish does not expand it, because a hook has a different environment than the user's shell, and would open
 // a different database.
-func checkExpanded(path string) error {
-	unexpanded := findUnexpanded(filepath.ToSlash(path))
+func checkExpanded(path, resolved string) error {
+	unexpanded := findUnexpanded(filepath.ToSlash(path), resolved)
 	if unexpanded == "" {
 		return nil
 	}
@@ -89,8 +89,9 @@ func checkExpanded(path string) error {
 	return invalidError(problem, "write its value instead, or ~/ for your home folder")
 }
 
-// findUnexpanded returns the first part of a path that a shell would expand, or "" if there is none.
-func findUnexpanded(path string) string {
+// findUnexpanded returns the first part of a path that a shell would expand, or "" if there is none. A variable
+// does not count in the middle of an existing folder's name. Go names a test's temporary folder after the test, for example.
+func findUnexpanded(path, resolved string) string {
 	first, _, isFolder := strings.Cut(path, "/")
 	if isFolder && len(first) > 1 && first[0] == '~' { // ~ann/…, but not a file named ~ann
 		return first
@@ -100,11 +101,23 @@ func findUnexpanded(path string) string {
 		if variable := leadingName(strings.TrimPrefix(name, "%")); variable != "" && name == "%"+variable+"%" {
 			return name
 		}
-		if variable := findShellVariable(name); variable != "" {
+		variable := findShellVariable(name)
+		if variable != "" && (strings.HasPrefix(name, variable) || !isInExistingFolder(resolved, name)) {
 			return variable
 		}
 	}
 	return ""
+}
+
+// isInExistingFolder reports whether the nearest folder with some name above a file exists.
+func isInExistingFolder(file, name string) bool {
+	for folder := filepath.Dir(file); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
+		if filepath.Base(folder) == name {
+			info, err := os.Stat(folder)
+			return err == nil && info.IsDir()
+		}
+	}
+	return false
 }
 
 // findShellVariable returns the first ${NAME}, $(NAME) or $NAME in the name of a file, or "" if there is none. A

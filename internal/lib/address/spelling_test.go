@@ -100,3 +100,22 @@ func TestAnExistingFileIsAcceptedButNotAFolder(t *testing.T) {
 		}
 	}
 }
+
+// Rules: CFG-3.4
+func TestAVariableMayBeInTheMiddleOfAnExistingFoldersName(t *testing.T) {
+	top := t.TempDir()
+	for _, folder := range []string{"costs_$USD", "$DATA"} {
+		if err := os.Mkdir(filepath.Join(top, folder), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for path, want := range map[string]bool{
+		"costs_$USD/jobs.db": true, "costs_$USD/new/jobs.db": true,
+		"costs_$EUR/jobs.db": false, "costs_$USD/jobs-$ENV.db": false, "$DATA/jobs.db": false,
+	} {
+		if err := CheckPath(path, filepath.Join(top, path)); (err == nil) != want {
+			t.Errorf("%s: got %v", path, err)
+		}
+	}
+}
