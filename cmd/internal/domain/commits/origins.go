@@ -104,14 +104,11 @@ func IsTrivial(content []byte) bool {
 	return true
 }
 
-// IsGenerated reports whether an ignored folder has one of the usual names for installed packages or build output. Its
-// files often equal source files, so they are not compared.
-func IsGenerated(folder string) bool {
-	switch path.Base(folder) {
-	case "node_modules", "vendor", "venv", ".venv", "__pycache__", "build", "_build", "dist", "out", "target", "_site", ".next":
-		return true
-	}
-	return false
+// HoldsPackages reports whether an ignored folder has one of the usual names for installed or compiled packages. Their
+// files are not compared, because they are public, and a project's own may equal them, as a license does. Build output
+// is compared, because it can hold keys and settings.
+func HoldsPackages(folder string) bool {
+	return slices.Contains([]string{"node_modules", "vendor", "venv", ".venv", "__pycache__"}, path.Base(folder))
 }
 
 // SelfIgnoringFolders returns the folders that have an ignored .gitignore and no tracked file, as the caches of many
@@ -136,14 +133,14 @@ func withoutTrackedFiles(folders map[string]bool, tracked []string) map[string]b
 	return folders
 }
 
-// PlacesToCompare returns the ignored files and folders in the order in which to read them, which begins at the top of
-// the worktree. A folder ends with a slash. One that ignores itself, or is generated and has no tracked file, stands for
-// all that it holds, even if git lists that file by file.
+// PlacesToCompare returns the ignored files and folders in the order in which to read them. A folder ends with a slash.
+// One that ignores itself, or holds packages and no tracked file, stands for all that it holds, even if git lists that
+// file by file.
 func PlacesToCompare(ignored, tracked []string) []string {
 	wholeFolders := SelfIgnoringFolders(ignored, nil)
 	for _, name := range ignored {
 		for folder := path.Dir(name); folder != "."; folder = path.Dir(folder) {
-			if IsGenerated(folder) {
+			if HoldsPackages(folder) {
 				wholeFolders[folder] = true
 			}
 		}
@@ -159,7 +156,28 @@ func PlacesToCompare(ignored, tracked []string) []string {
 		}
 		places[name] = true
 	}
-	return slices.SortedFunc(maps.Keys(places), func(a, b string) int {
+	return inReadingOrder(places)
+}
+
+// inReadingOrder sorts places from the top of the worktree down. Those in crowded folders come last, so that thousands of
+// logs cannot use up MaxComparedFiles before a key is read.
+func inReadingOrder(places map[string]bool) []string {
+	folderOf := func(place string) string { return path.Dir(strings.TrimSuffix(place, "/")) }
+	counts := map[string]int{}
+	for place := range places {
+		counts[folderOf(place)]++
+	}
+
+	var first, last []string
+	byDepth := func(a, b string) int {
 		return cmp.Or(cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")), cmp.Compare(a, b))
-	})
+	}
+	for _, place := range slices.SortedFunc(maps.Keys(places), byDepth) {
+		if folder := folderOf(place); folder != "." && counts[folder] > MaxComparedEntries {
+			last = append(last, place)
+		} else {
+			first = append(first, place)
+		}
+	}
+	return append(first, last...)
 }

@@ -1,6 +1,7 @@
 package commits
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -99,11 +100,23 @@ func TestWhichPlacesAreComparedAndInWhichOrder(t *testing.T) {
 	for _, c := range []struct{ ignored, tracked, want string }{
 		{"a/b/c.o a/.env keys/ z.pem", "", "z.pem a/.env keys/ a/b/c.o"},
 		{"cache/.gitignore cache/README.md cache/v/", "", "cache/"},
-		{"dist/index.js dist/assets/ dist/vendor/a.js", "src/index.js", "dist/"},
-		{"build/signing.key build/keys/", "build/release.sh", "build/signing.key build/keys/"},
+		{"vendor/index.js vendor/assets/ vendor/venv/a.js", "src/index.js", "vendor/"},
+		{"vendor/signing.key vendor/keys/", "vendor/release.sh", "vendor/signing.key vendor/keys/"},
+		{"out/ca.key out/ca.crt", "", "out/ca.crt out/ca.key"},
 	} {
 		if got := strings.Join(PlacesToCompare(strings.Fields(c.ignored), strings.Fields(c.tracked)), " "); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
+	}
+}
+
+// Rules: WORK-8.20
+func TestCrowdedFoldersAreComparedLast(t *testing.T) {
+	ignored := []string{"web/api/.env"}
+	for n := range MaxComparedEntries + 1 {
+		ignored = append(ignored, fmt.Sprintf("logs/%d.log", n))
+	}
+	if places := PlacesToCompare(ignored, nil); places[0] != "web/api/.env" || len(places) != len(ignored) {
+		t.Errorf("got %d places, beginning with %q", len(places), places[0])
 	}
 }

@@ -59,13 +59,13 @@ func (w *Worktree) filesToCompare(places []string) (names []string) {
 	return names[:min(len(names), commits.MaxComparedFiles)]
 }
 
-// filesIfFew returns the files below a folder, apart from generated ones. It gives up as soon as it has seen too many
+// filesIfFew returns the files below a folder, apart from packages. It gives up as soon as it has seen too many
 // entries, and follows no link.
 func (w *Worktree) filesIfFew(top string) (names []string) {
 	room := commits.MaxComparedEntries
 	for folders := []string{top}; len(folders) > 0; folders = folders[1:] {
 		folder := folders[0]
-		if commits.IsGenerated(folder) {
+		if commits.HoldsPackages(folder) {
 			continue
 		}
 

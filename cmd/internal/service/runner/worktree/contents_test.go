@@ -15,7 +15,7 @@ import (
 )
 
 // Rules: WORK-8.20
-func TestLargeAndGeneratedFoldersAreNotRead(t *testing.T) {
+func TestLargeFoldersAndPackagesAreNotRead(t *testing.T) {
 	w := &Worktree{top: t.TempDir()}
 	create := func(name string) {
 		mustSucceed(t, os.MkdirAll(filepath.Dir(w.pathOf(name)), 0o700))
@@ -24,11 +24,12 @@ func TestLargeAndGeneratedFoldersAreNotRead(t *testing.T) {
 	create("keys/old/id")
 	create("keys/node_modules/index.js")
 	create("dist/index.js")
+	create("vendor/index.js")
 	for n := range commits.MaxComparedEntries - 1 {
 		create(fmt.Sprint("data/rows/", n))
 	}
 
-	if got := w.filesToCompare([]string{".env", "dist/", "gone/", "keys/"}); !slices.Equal(got, []string{".env", "keys/old/id"}) {
+	if got := w.filesToCompare([]string{".env", "dist/", "gone/", "keys/", "vendor/"}); !slices.Equal(got, []string{".env", "dist/index.js", "keys/old/id"}) {
 		t.Errorf("got %q", got)
 	}
 	if got := len(w.filesToCompare([]string{"data/"})); got != commits.MaxComparedEntries-1 {
