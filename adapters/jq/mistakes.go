@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/itchyny/gojq"
@@ -8,7 +9,24 @@ import (
 
 // Assigns implements ports.Expressions (CMD-3). It reports whether text uses an assignment with = as
 // a condition, which is probably a mistyped ==.
-func (e *Engine) Assigns(text string) bool { return isAssignedCondition(parseKnown(text)) }
+func (e *Engine) Assigns(text string) bool {
+	q := parseKnown(text)
+	conditions := []*gojq.Query{q}
+	walk(q, func(node any) bool {
+		switch node := node.(type) {
+		case *gojq.Func:
+			if node.Name == "select" {
+				conditions = append(conditions, node.Args...)
+			}
+		case *gojq.If:
+			conditions = append(conditions, node.Cond)
+		case *gojq.IfElif:
+			conditions = append(conditions, node.Cond)
+		}
+		return true
+	}, nil)
+	return slices.ContainsFunc(conditions, isAssignedCondition)
+}
 
 // isAssignedCondition reports whether an assignment gives the result of q, or an operand of its "and" or "or".
 func isAssignedCondition(q *gojq.Query) bool {

@@ -59,9 +59,11 @@ func TestAssignmentInAFilterIsDetected(t *testing.T) {
 	for filter, want := range map[string]bool{
 		".payload.x = 1": true, ".a=1": true, `.key = "x"`: true, `.a["=="] = "a=\"=b"`: true, `."a\(.b | "|")" = 1`: true,
 		".payload | .a = 1": true, "(.a = 1)": true, "(.a = 1) and .b": true, ".b or (.a = 1)": true, ".a == 1 and .b = 2": true,
+		"select(.a = 1)": true, ".l[] | select(.a = 1) | .b": true, "if .a = 1 then .b end": true, "if .a then .b elif .c = 1 then .d end": true,
+		"select(.a == 1)": false, "select(.a = 1 | .b)": false, "(if .a then .b = 1 end) | .b": false, "map(.a = 1) | .[0].b": false,
 		"": false, ".a": false, ".a == 1": false, ".a != 1": false, ".a <= 1 or .b >= 2": false, ".a |= 1": false, ".a += 1": false,
 		".a //= 1": false, `.a == "x = y"`: false, `.a == "\(.b = 1)"`: false, "(.a = 1) | .b": false, ".a = 1 | .b == 2": false,
-		"select(.a = 1)": false, "def f: .a = 1; f": false, `"open`: false, `"\(`: false, ".a == -1": false,
+		"def f: .a = 1; f": false, `"open`: false, `"\(`: false, ".a == -1": false,
 	} {
 		if got := New().Assigns(filter); got != want {
 			t.Errorf("Assigns(%q) = %t", filter, got)
