@@ -15,12 +15,17 @@ const maxShownFilterBytes = 1000
 
 // NewOtherFilterError returns the error for a worker whose filter differs from that of its subscription (LIB-2.12).
 func (c Caller) NewOtherFilterError(stored inbox.Subscription, subscriber, filter string) error {
+	remedy := "to add a kind of job, give it a subscription of its own, with a filter that matches only that kind; " +
+		"to change the filter, stop the old workers and " + c.changeFilter(stored, subscriber, filter)
+	if stored.Rules.Filter == "" {
+		remedy = "a deploy that creates the subscription each time must repeat the filter, or the filter is removed; " + remedy
+	}
+
 	return &domain.Error{
 		Code: domain.Invalid,
 		Text: fmt.Sprintf("the subscription %q has %s, but this worker has %s, and a worker never changes its subscription's filter",
 			stored.Name, describeFilter(stored.Rules.Filter), describeFilter(filter)),
-		Remedy: "to add a kind of job, give it a subscription of its own, with a filter that matches only that kind; " +
-			"to change the filter, stop the old workers and " + c.changeFilter(stored, subscriber, filter),
+		Remedy: remedy,
 	}
 }
 

@@ -33,6 +33,13 @@ func TestRefusedWorkerSeesBothFilters(t *testing.T) {
 }
 
 // Rules: LIB-2.12
+func TestRefusedWorkerLearnsWhatMayHaveRemovedItsFilter(t *testing.T) {
+	row := table.Of(t, filterRefusal{own: ".id"}, func(r filterRefusal) bool { return strings.Contains(r.String(), "must repeat the filter") })
+	row("none is stored", true, nil)
+	row("another is stored", false, func(r *filterRefusal) { r.stored = ".key" })
+}
+
+// Rules: LIB-2.12
 func TestRefusedWorkerLearnsHowToChangeTheFilterInItsLanguage(t *testing.T) {
 	row := table.Of(t, filterRefusal{language: Shell, stored: ".key", own: ".id"}, func(r filterRefusal) string {
 		_, call, _ := strings.Cut(r.String(), "stop the old workers and ")
