@@ -187,3 +187,67 @@ func TestLeavingHooksCostsNoReadForEachPromptOrTick(t *testing.T) {
 		})
 	}
 }
+
+// leaveHooks stores n delivered records in the workspace "w", whose hooks wait for a worker that is not running.
+func (r *rig) leaveHooks(n int) {
+	r.Helper()
+	r.runOnce(r.hookedService(new(tally), "w"), nil)
+	r.storeDueHooks("w", n)
+}
+
+// storeDueHooks stores n delivered records whose hooks are due, with the ids WORKSPACE0, WORKSPACE1 and so on.
+func (r *rig) storeDueHooks(workspace string, n int) {
+	r.Helper()
+	r.must(r.other().UpdateLane(r.Context(), outbox.Lane{Workspace: workspace, Session: "s"}, func(w storage.LaneWriter) error {
+		for i := range n {
+			entry := Entry{ID: fmt.Sprint(workspace, i), WorkspaceID: workspace, SessionID: "s", Text: "text", Status: StatusPending}
+			if err := w.PutDelivered(storage.DeliveredRecord{Entry: entry, At: time.Now()}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+}
+
+// Rules: OUT-7.12
+func TestAWorkerWithoutAHookReadsOnePageOfWaitingHooksForEachSweep(t *testing.T) {
+	bubble(t, func(r *rig) {
+		r.leaveHooks(5 * maxHooksPerTick)
+		store := &countingStore{remote: newRemote(r.place.Open())}
+		defer r.run(r.service(Options{Store: store}))()
+		wait(10 * time.Second) // meanwhile it learns the routes
+		store.hookRecords.Store(0)
+
+		wait(5 * time.Minute)
+		if got := store.hookRecords.Load(); got != 5*maxHooksPerTick {
+			r.Errorf("in five minutes, the worker has read %d delivered records, want five pages", got)
+		}
+		r.wantDueHooks(5*maxHooksPerTick, "after five minutes")
+	})
+}
+
+// Rules: OUT-7.12
+func TestAWorkerPausesAfterReadingPastOthersHooksAndStillRunsItsOwn(t *testing.T) {
+	const waiting = 500 // a pause of five seconds
+	bubble(t, func(r *rig) {
+		r.leaveHooks(waiting)
+		var hooks tally
+		store := &countingStore{remote: newRemote(r.place.Open())}
+		own := r.service(Options{Store: store, Routes: []Route{{Workspace: "v", Deliverer: Deliverer(r.peer.deliver)}}})
+		own.SetOnDelivered(hooks.hook)
+		defer r.runBy(own, nil)()
+		wait(time.Second / 2)
+		firstScan := store.hookRecords.Load()
+
+		r.storeDueHooks("v", 1)
+		wait(4 * time.Second)
+		if got := store.hookRecords.Load(); got != firstScan {
+			r.Errorf("within its pause, the worker has read %d more delivered records", got-firstScan)
+		}
+
+		wait(2 * time.Second)
+		if got := hooks.of("v0"); got != 1 {
+			r.Errorf("after the pause, the worker's own hook has run %d times", got)
+		}
+	})
+}

@@ -36,11 +36,11 @@ func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane)
 // expired claims on hooks.
 func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includeHooks bool) error {
 	var leases []storage.LaneLease
-	var hasExpiredClaim bool
+	var hooks dueHooks
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
 		leases, err = r.Leases()
 		if err == nil && includeHooks {
-			_, hasExpiredClaim, err = s.runnableHooks(r, routes, s.now(), func(outbox.Lane) bool { return false })
+			hooks, err = s.findDueHooks(r, routes, s.now(), func(outbox.Lane) bool { return false })
 		}
 		return err
 	})
@@ -57,7 +57,7 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 			longest = max(longest, s.config.TakeoverDelay(l.Lease))
 		}
 	}
-	if hasExpiredClaim {
+	if hooks.hasExpiredClaim {
 		longest = max(longest, s.config.HookTakeoverDelay())
 	}
 	if longest == 0 {
