@@ -28,7 +28,7 @@ type heldLog struct {
 	wasDeleted   atomic.Bool // see isLogDeleted; never reset
 	wasAbandoned atomic.Bool // a connection was closed without a checkpoint of the deleted log
 
-	// matchesAt is a change time that the database had while this log certainly belonged to it, in Unix nanoseconds.
+	// matchesAt is a modification time that the database had while this log certainly belonged to it, in Unix nanoseconds.
 	matchesAt atomic.Int64
 
 	mu      sync.Mutex // guards the fields below
@@ -119,9 +119,9 @@ func (f *dbFile) isLogDeleted() bool {
 	if f.log.wasDeleted.Load() {
 		return true
 	}
-	changedAt := f.changedAt.Load() // it must have been observed before the log is
+	modifiedAt := f.modifiedAt.Load() // it must have been observed before the log is
 	if !f.log.hasLeftItsPath() {
-		f.log.matchesAt.Store(changedAt)
+		f.log.matchesAt.Store(modifiedAt)
 		return false
 	}
 
@@ -154,7 +154,7 @@ func changeTime(info fs.FileInfo) int64 {
 // canBeSavedTo reports whether a checkpoint of the deleted log cannot damage the database. That is so if the log is
 // empty, or if nobody has written the database since the deletion, for example by copying a backup over it.
 func (l *heldLog) canBeSavedTo(database fs.FileInfo) bool {
-	if changeTime(database) == l.matchesAt.Load() {
+	if database.ModTime().UnixNano() == l.matchesAt.Load() { // its change time would also count a chmod as a write
 		return true
 	}
 
@@ -181,7 +181,7 @@ func (f *dbFile) notePartialSave() {
 	if database == nil {
 		return
 	}
-	f.log.matchesAt.Store(changeTime(database))
+	f.log.matchesAt.Store(database.ModTime().UnixNano())
 
 	time.Sleep(fileClockTick) // equal times would prove no order
 	f.log.mu.Lock()

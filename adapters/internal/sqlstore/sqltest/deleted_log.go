@@ -70,6 +70,17 @@ func testDeletedLogIsSaved(t *testing.T, opener Opener) {
 		p.hasItems(t, "5")
 	})
 
+	t.Run("the database's permissions are set afterwards", func(t *testing.T) {
+		p := NewPlace(t, opener)
+		store := p.storeWithLog(t)
+		p.removeSideFiles(t, "-wal", "-shm")
+		time.Sleep(50 * time.Millisecond) // the clock of files is coarse, and the database must get a later change time
+		must(t, os.Chmod(p.path, 0o600))
+
+		must(t, store.Close())
+		p.hasItems(t, "5")
+	})
+
 	t.Run("another process has only read", func(t *testing.T) {
 		p := NewPlace(t, opener)
 		store := p.storeWithLog(t)
