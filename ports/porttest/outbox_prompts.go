@@ -46,6 +46,13 @@ func testPromptReader(t *testing.T, f OutboxFactory) {
 	if !hasPromptReader {
 		t.Skip("the store's reader is no PromptReader")
 	}
+
+	p.deliver(receipt(prompt(home(), "ob_left"), moment(33)))
+	p.view(func(snapshot storage.OutboxReader) {
+		if r, ok := snapshot.(storage.PromptReader); ok {
+			same(t, "the last delivery, whose hook waits for a worker", one(r.LastDeliveries(1)), map[string]time.Time{"w": moment(33)})
+		}
+	})
 }
 
 func testFingerprint(t *testing.T, f OutboxFactory) {
