@@ -3,22 +3,17 @@ package session
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-)
-
-// These errors make a pull roll back, and leave the mail unread.
-var (
-	errCanWait  = errors.New("this mail can wait for the next delivery")
-	errReserved = errors.New("another session is being woken for this mail")
 )
 
 // print writes the hook's output. A hook can print only once, so print chooses among a welcome
@@ -70,77 +65,52 @@ func (c *hookCall) repeatAndPull(ctx context.Context, greeting string) (err erro
 	return nil
 }
 
-// pull prints the greeting followed by the session's new mail. At the end of a turn, it prints only
-// mail that would also wake the session.
+// pull prints the greeting followed by the session's new mail. Without such mail, or if the hook does not accept it,
+// it prints only the greeting.
 func (c *hookCall) pull(ctx context.Context, greeting string) error {
-	r, in, s := c.registry, c.inbox, c.session
-	var (
-		mail  = deliveryText{session: s, records: r.Records}
-		bound = map[string]bool{} // the subscriptions that the session is bound to
-		text  string              // the printed mail
-		items []int64             // the ids in text
-	)
-	p := c.Pull
-	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), c.Event.Continues
-	p.Wants = func(sub inbox.Subscription) bool {
+	r, s := c.registry, c.session
+	bound := map[string]bool{} // the subscriptions that the session is bound to
+	request := c.Pull
+	request.Subscriber, request.Also, request.ItemsOnly = s.Name, s.SharedRoles(), c.Event.Continues
+	request.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
 		return readsSubscription(s, sub, c.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
 	}
-	p.Whole = mail.noteItem
 
-	form := func(plan inbox.Plan, rendered string) ([]byte, error) {
-		if err := c.checkPlan(plan, mail.anyWakes(c.saved.Quiet())); err != nil {
-			return nil, err
-		}
-		text = rendered
-		if text == "" {
-			return nil, nil
-		}
-		items = itemsOf(plan)
-		return c.Event.Wrap(greeting + c.jobNote.before(plan) + text), nil
+	pull := &mailPull{
+		registry: r, inbox: c.inbox, session: s, request: request, out: c.Out,
+		maxBytes: request.MaxBytes - len(greeting+c.jobNote.text()), note: c.jobNote, printing: c.printing, accepts: c.accepts,
+		wrap: func(note, mail string) []byte { return c.Event.Wrap(greeting + note + mail) },
 	}
-	pulled, err := r.pullAndSave(ctx, in, &mail, outputPull{
-		Pull: p, maxBytes: p.MaxBytes - len(greeting+c.jobNote.text()), out: c.Out, form: form,
-		note: c.jobNote, printing: c.printing,
-	})
-	c.pulled, c.result.Delivered = pulled, pulled.Delivered > 0
-	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
-	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
-		err = nil // there is no mail for this session
-	}
-	if err != nil {
+	handover, err := pull.run(ctx)
+	c.pulled = handover.Pulled
+	if hasNoSubscription := request.Due && domain.CodeOf(err) == domain.NotFound; err != nil && !hasNoSubscription {
 		return err
 	}
-	if text == "" {
-		if p.Due && s.LacksBindings(bound) {
-			err = r.Rebind(ctx, in, s)
-		}
-		return cmp.Or(err, c.writeText(greeting, ""))
-	}
-	if pulled.Delivered == 0 {
-		return nil
-	}
 
-	c.origin = mail.origin(r.Turns)
-	c.listItems(mail.batches)
-	r.recordRepeat(s, mail.repeated, c.occasion())
-	if fresh := slices.DeleteFunc(items, func(id int64) bool { return slices.Contains(mail.repeated.Items(), id) }); len(fresh) > 0 {
-		r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: fresh, Reason: c.occasion()})
+	switch {
+	case handover.Delivered > 0:
+		c.recordDelivery(handover.Offer, pull.repeated)
+		return nil
+	case pull.mail != "": // it has printed only status lines
+		return nil
+	case request.Due && s.LacksBindings(bound):
+		rebindErr := r.Rebind(ctx, c.inbox, s)
+		return cmp.Or(rebindErr, c.writeText(greeting, ""))
 	}
-	return nil
+	return c.writeText(greeting, "")
 }
 
-// checkPlan returns errCanWait or errReserved if the hook must not deliver the mail of a plan.
-func (c *hookCall) checkPlan(plan inbox.Plan, anyWakes bool) error {
+// accepts decides whether the hook delivers the mail of an offer, or leaves it unread. Printing at the end of a turn
+// makes that turn go on, so it then takes only mail that would also wake the session.
+func (c *hookCall) accepts(offer app.Offer) bool {
 	switch {
-	case rules.CanWait(c.event(), plan, anyWakes):
-		return errCanWait
+	case rules.CanWait(c.event(), offer.Plan, anyWakes(offer, c.saved.Quiet())):
+		return false
 	case c.Event.Continues && c.isPaused():
-		return errCanWait
-	case c.isReservedByOther(plan):
-		return errReserved
+		return false
 	}
-	return nil
+	return !c.isReservedByOther(offer.Plan)
 }
 
 // isReservedByOther reports whether another session is being woken for the first item of a plan.
@@ -153,6 +123,21 @@ func (c *hookCall) isReservedByOther(plan inbox.Plan) bool {
 	}
 	batch := plan.Batches[first]
 	return r.Records.IsReservedByOther(s, records.MailKey(batch.Binding.Subscriber, batch.Items[0]))
+}
+
+// recordDelivery notes the delivered items for the later steps, for the host's plugin and in the history. repeated is
+// the lost mail among them.
+func (c *hookCall) recordDelivery(delivered app.Offer, repeated receipts.Mail) {
+	r, s := c.registry, c.session
+	c.result.Delivered = true
+	c.origin = r.originOf(s, delivered)
+	c.listItems(delivered.Plan.Batches)
+
+	r.recordRepeat(s, repeated, c.occasion())
+	isRepeated := func(id int64) bool { return slices.Contains(repeated.Items(), id) }
+	if fresh := slices.DeleteFunc(itemsOf(delivered.Plan), isRepeated); len(fresh) > 0 {
+		r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: fresh, Reason: c.occasion()})
+	}
 }
 
 // writeText writes the output of a hook that has pulled no items.

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"io"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -77,42 +76,29 @@ func (w *Waiter) printing() receipts.Printing {
 	return printing
 }
 
-// outputPull is a pull whose output goes to a host.
-type outputPull struct {
-	app.Pull
-	maxBytes int // of the mail's whole text
-	out      io.Writer
-	form     textForm
-	note     jobNote // what form prints before the mail
-	printing func() receipts.Printing
-}
-
-// pullAndSave runs a pull, and saves the ids of its output before it commits. So a process that is killed leaves the items
-// unread, saved or both (RCPT-1.1). If saving fails, it tries once more after the commit.
-func (r *Registry) pullAndSave(ctx context.Context, in *app.Internal, mail *deliveryText, p outputPull) (app.Pulled, error) {
-	var unsaved receipts.Mail
-	save := func() {
-		_, isStored := r.tryEditSavedMail(ctx, mail.session, func(saved receipts.Mail) receipts.Mail {
-			saved, mail.repeated = saved.WithPulled(unsaved)
-			return saved
-		})
-		if isStored {
-			unsaved = nil
+// mailToSave describes the output of a pull: the items of each subscription apart from jobs, and whether it tells of
+// jobs. note precedes the mail in that output.
+func mailToSave(offer app.Offer, note jobNote, printing receipts.Printing) (saved receipts.Mail) {
+	var withJobs []string
+	for _, batch := range offer.Plan.Batches {
+		switch name := batch.Subscription.Name; {
+		case hasJobs(batch):
+			withJobs = append(withJobs, name)
+		case len(batch.Items) > 0:
+			after := inbox.BoundSubscription{Subscription: batch.Subscription, Binding: batch.Binding}
+			saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
+				Items: batch.Items, Subscriptions: []string{name}, IsQuiet: !anyWakes(offer, nil),
+				Subscriber: batch.Binding.Subscriber, Through: after.Position(), Counts: batch.Status.Counts,
+			}})
 		}
 	}
 
-	pulled, err := mail.pull(ctx, in, p.Pull, p.maxBytes, p.out, func(plan inbox.Plan, text string) ([]byte, error) {
-		output, err := p.form(plan, text)
-		if err == nil && plan.Delivered() > 0 && savesMail(mail.session) {
-			unsaved = mail.toSave(text, p.note, p.printing())
-			save()
-		}
-		return output, err
-	})
-	if err == nil && pulled.Delivered > 0 && len(unsaved) > 0 {
-		save()
+	if len(withJobs) > 0 || note.text() != "" {
+		saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
+			IsAboutJobs: true, GoneJobs: note.worker.Gone, Subscriptions: withJobs,
+		}})
 	}
-	return pulled, err
+	return saved
 }
 
 // saveJobNote saves a note about a session's jobs that was printed without new mail.

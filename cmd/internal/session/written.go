@@ -12,14 +12,18 @@ import (
 // (WAKE-2).
 type writtenItems []int64
 
-// add notes the items of a plan, and reports whether any of them was not written before.
-func (w *writtenItems) add(plan inbox.Plan) (anyNew bool) {
+// add notes the items of a plan.
+func (w *writtenItems) add(plan inbox.Plan) {
 	for _, batch := range plan.Batches {
 		for _, id := range batch.Items {
 			if !slices.Contains(*w, id) {
-				*w, anyNew = append(*w, id), true
+				*w = append(*w, id)
 			}
 		}
 	}
-	return anyNew
+}
+
+// hasAll reports whether all items of a plan were written before.
+func (w *writtenItems) hasAll(plan inbox.Plan) bool {
+	return !slices.ContainsFunc(itemsOf(plan), func(id int64) bool { return !slices.Contains(*w, id) })
 }

@@ -3,7 +3,6 @@ package reconcile
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"time"
 
@@ -94,8 +93,6 @@ func (r *Reconciler) Rebind(ctx context.Context, in *app.Internal, s *rules.Sess
 	})
 }
 
-var errMail = errors.New("there is mail")
-
 // awaitPoll holds back a session's news until the next poll, if the session has a new branch whose
 // unread news includes an old failure. The build may have passed since. watched lists the branches
 // that the session had before.
@@ -104,13 +101,19 @@ func awaitPoll(ctx context.Context, in *app.Internal, s *rules.Session, watched 
 	if !s.Polled() || !slices.ContainsFunc(s.Branches(), isNew) {
 		return
 	}
-	peek := app.Pull{
+	news := app.Pull{
 		Due: true, Subscriber: s.Name, ItemsOnly: true,
 		Wants: func(sub inbox.Subscription) bool {
 			return sub.Rules.Queue == inbox.WatchQueue && slices.Contains(s.BranchSubscriptions, sub.Name)
 		},
-		Form:  func(inbox.Plan) ([]byte, error) { return nil, errMail }, // leaves the items unread
-		Whole: func(item inbox.Item) { s.NoteUnreadNews(item, time.Now().Unix()) },
 	}
-	_, _ = in.Pull(ctx, peek, io.Discard) // the pull that follows reports errors
+
+	// An error leaves the offer empty, and the pull that follows reports it.
+	unread, _ := in.Preview(ctx, news)
+	if unread.IsPartial { // the news may be behind a long backlog about other branches
+		unread, _ = in.Advance(ctx, news)
+	}
+	for _, item := range unread.Items {
+		s.NoteUnreadNews(item, time.Now().Unix())
+	}
 }

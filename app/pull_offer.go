@@ -1,0 +1,122 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Offer is the plan of a pull together with its items.
+type Offer struct {
+	Plan  inbox.Plan
+	Items []inbox.Item // in the order of the output
+	// Postponed has the items that had to make room for the overhead of a [Recipient]. They stay unread.
+	Postponed []inbox.Item
+	// IsPartial says that the plan has no items, but that the time ran out before all unread items were checked.
+	IsPartial bool
+}
+
+// Recipient is a reader with a say in its pull, such as an agent's hook. [Internal.PullFor] calls the methods in this
+// order. Any of them may run under the write lock, so none may use the inbox or wait for long.
+type Recipient interface {
+	// Excess returns by how many bytes the text of an offer is too long, once the recipient has added its own. While
+	// that is positive, the pull makes a smaller offer if it can.
+	Excess(Offer) int
+	// Accepts decides whether the pull goes ahead. It sees the offer under the write lock, which may have other items
+	// than the earlier ones.
+	Accepts(Offer) bool
+	// Format returns the output for the accepted offer.
+	Format(Offer) []byte
+	// BeforeWrite is called just before that output is written. The write or the commit may still fail.
+	BeforeWrite(context.Context, Offer)
+}
+
+// Handover is the result of [Internal.PullFor].
+type Handover struct {
+	Pulled
+	Offer      Offer // what was delivered or declined; it has no items if there were none
+	IsDeclined bool
+}
+
+// errDeclined ends the transaction of a declined offer without a commit.
+var errDeclined = errors.New("app: the recipient has declined the offer")
+
+// PullFor is [Inbox.Pull] for a recipient, which takes the place of p.Form. If the recipient declines, nothing is
+// written or marked, and that is not an error.
+func (in *Internal) PullFor(ctx context.Context, recipient Recipient, p Pull, w io.Writer) (Handover, error) {
+	run, err := in.newOfferingRun(p)
+	if err != nil {
+		return Handover{}, err
+	}
+	run.recipient = recipient
+
+	pulled, err := run.findAndDeliver(ctx, w)
+	switch {
+	case errors.Is(err, errDeclined):
+		return Handover{Pulled: pulled, Offer: run.offer, IsDeclined: true}, nil
+	case err != nil:
+		return Handover{Pulled: pulled}, err
+	}
+	return Handover{Pulled: pulled, Offer: run.offer}, nil
+}
+
+// newOfferingRun is newPullRun for a run that keeps each plan as an offer.
+func (in *Inbox) newOfferingRun(p Pull) (*pullRun, error) {
+	run, err := in.newPullRun(p)
+	if err != nil {
+		return nil, err
+	}
+	run.offeredItems = map[int64]inbox.Item{}
+	return run, nil
+}
+
+// planOffer sets p.offer to the largest plan that leaves room for the recipient's overhead, or else to the smallest.
+// It reads each window and each item at most once.
+func (p *pullRun) planOffer(ctx context.Context, r txn.Reader, bound []inbox.BoundSubscription, evaluate bool) error {
+	budget, windows := inbox.Budget{MaxBytes: p.pull.MaxBytes}, map[string]inbox.Window{}
+	for {
+		plan, err := p.planWithin(ctx, r, bound, budget, windows, evaluate)
+		if err != nil {
+			return err
+		}
+		items, err := p.readOfferedItems(r, plan)
+		if err != nil {
+			return err
+		}
+
+		postponed := slices.DeleteFunc(slices.Concat(p.offer.Postponed, p.offer.Items), func(earlier inbox.Item) bool {
+			return slices.ContainsFunc(items, func(item inbox.Item) bool { return item.ID == earlier.ID })
+		})
+		p.offer = Offer{Plan: plan, Items: items, Postponed: postponed, IsPartial: p.more && len(items) == 0}
+		if p.recipient == nil {
+			return nil
+		}
+
+		var hasShrunk bool
+		if budget, hasShrunk = budget.Shrink(plan, p.recipient.Excess(p.offer)); !hasShrunk {
+			return nil
+		}
+	}
+}
+
+// readOfferedItems returns the items of a plan. It reads only those that no earlier plan of the run has had.
+func (p *pullRun) readOfferedItems(r txn.Reader, plan inbox.Plan) (items []inbox.Item, _ error) {
+	isRead := func(id int64) bool {
+		_, found := p.offeredItems[id]
+		return found
+	}
+	for _, batch := range plan.Batches {
+		unread := slices.DeleteFunc(slices.Clone(batch.Items), isRead)
+		if err := readItems(r, unread, func(item inbox.Item) { p.offeredItems[item.ID] = item }); err != nil {
+			return nil, err
+		}
+		for _, id := range batch.Items {
+			items = append(items, p.offeredItems[id])
+		}
+	}
+	return items, nil
+}

@@ -1,0 +1,42 @@
+package inbox
+
+// Budget is the room that a [Planner] may fill.
+//
+// A hook puts text of its own around a plan's output, such as the commands that ack the items. The size of that
+// overhead depends on the plan. So a plan that turns out too long is made again from the same windows, with a
+// smaller budget (HOOK-8.2).
+type Budget struct {
+	MaxBytes int
+	Only     string // the one subscription that may have output; empty for all
+}
+
+// minBudgetStep is the least by which a budget shrinks, so that few plans are needed.
+const minBudgetStep = 256
+
+// Covers reports whether a subscription may have output.
+func (b Budget) Covers(subscription string) bool { return b.Only == "" || b.Only == subscription }
+
+// Shrink returns the budget for the next plan, after the overhead has made plan too long by excess bytes. It first
+// gives up bytes, down to [MinMaxBytes], and then all subscriptions but the first that has items. ok is false if plan
+// is final, because it fits or nothing is left to give up.
+func (b Budget) Shrink(plan Plan, excess int) (smaller Budget, ok bool) {
+	if excess <= 0 {
+		return b, false
+	}
+	if b.MaxBytes > MinMaxBytes {
+		b.MaxBytes = max(MinMaxBytes, b.MaxBytes-max(excess, minBudgetStep))
+		return b, true
+	}
+
+	var withItems []string
+	for _, batch := range plan.Batches {
+		if len(batch.Items) > 0 {
+			withItems = append(withItems, batch.Subscription.Name)
+		}
+	}
+	if len(withItems) < 2 {
+		return b, false
+	}
+	b.Only = withItems[0]
+	return b, true
+}
