@@ -1,31 +1,22 @@
 package ruleflags
 
 import (
-	"regexp"
-	"strings"
+	"cmp"
+
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-const unknownField = ": unknown field "
-
 // Unknown names the stored settings or choices that a newer release may have written, or returns "". broken is the
-// subscription's field of that name, which is all that a store reports of such rules (PULL-10.13).
+// subscription's field of that name (PULL-10.13).
 func Unknown(broken string) string {
-	if broken == "" {
-		return ""
-	}
-	if _, fields, found := strings.Cut(broken, unknownField); found {
-		return fields
-	}
-	if choice := regexp.MustCompile(`cannot be used: (\w+ ".+") is unknown;`).FindStringSubmatch(broken); choice != nil {
-		return choice[1]
-	}
-	return ""
+	unknown := inbox.UnknownRulesIn(broken)
+	return cmp.Or(unknown.Settings, unknown.Choice)
 }
 
-// UpgradeAdvice returns the remedy for stored rules that have an unknown field, and otherwise "". An unknown choice
+// UpgradeAdvice returns the remedy for stored rules that have an unknown setting, and otherwise "". An unknown choice
 // may also be damage.
 func UpgradeAdvice(broken string) string {
-	if !strings.Contains(broken, unknownField) {
+	if inbox.UnknownRulesIn(broken).Settings == "" {
 		return ""
 	}
 	return "install a newer tundish; setting the rules again would erase that setting"
