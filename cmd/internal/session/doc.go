@@ -5,7 +5,7 @@
 // subpackages read processes, git and terminals, and store records and lock files. Hooks write the
 // records. Commands in an agent's shell only read them (SES-2).
 //
-// Start with [Registry.Deliver] in deliver.go, which is what a hook runs. [Registry.Identify] finds
+// Start with hookCall.run in deliver.go, which lists the steps of a hook. [Registry.Identify] finds
 // the session of a hook, and [Registry.Caller] the session of a command. A [Waiter], of which each
 // session has one, wakes an idle session.
 package session

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/host"
-	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/lib/deadline"
 	"github.com/tundish-go/tundish/cmd/internal/session/workers"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
@@ -118,7 +118,7 @@ func (c *hookCall) reviewJobs(ctx context.Context, state sessionjobs.State) jobN
 	r, s := c.registry, c.session
 	worker := r.Records.Worker(s)
 	if len(worker.Held) > 0 || worker.Has(sessionjobs.NeedsNudge) || state == sessionjobs.AtRest {
-		ctx, cancel := git.HalfTime(ctx)
+		ctx, cancel := deadline.Half(ctx)
 		defer cancel()
 		var err error
 		worker, err = r.reviewWorker(ctx, c.inbox, s, state)
@@ -149,7 +149,7 @@ func (c *hookCall) reviewJobsAtTurnEnd(ctx context.Context) jobNote {
 		return jobNote{}
 	}
 	if !s.WakingOff && r.Records.HadWaiter(s) {
-		ctx, cancel := git.HalfTime(ctx)
+		ctx, cancel := deadline.Half(ctx)
 		defer cancel()
 		if isWaiting, err := r.isWaiting(ctx, c.inbox, &c.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
 			return jobNote{}

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/domain/sessionjobs"
+	"github.com/tundish-go/tundish/cmd/internal/lib/deadline"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/pushes"
 	"github.com/tundish-go/tundish/cmd/internal/session/workers"
@@ -98,7 +99,7 @@ func (c *hookCall) followPushes(ctx context.Context) error {
 	if len(s.Recipes) == 0 {
 		return nil
 	}
-	ctx, cancel := git.HalfTime(ctx)
+	ctx, cancel := deadline.Half(ctx)
 	defer cancel()
 	call, err := r.recordWork(ctx, &c.Hook, s, !c.Event.Continues)
 	betweenTurns := c.Input.IsPrompt() || c.Event.Continues

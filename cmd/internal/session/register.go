@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
-	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/lib/deadline"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/pushes"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
@@ -131,7 +131,7 @@ func (r *Registry) End(ctx context.Context, in *app.Internal, h *Hook) error {
 	}
 
 	if s.Polled() { // a poller in another container could not find the last push (WATCH-14.7)
-		search, cancel := git.HalfTime(ctx)
+		search, cancel := deadline.Half(ctx)
 		defer cancel()
 		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}

@@ -7,12 +7,12 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
-	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/lib/deadline"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// This file saves the ids of the mail that hooks and waiters print. receipts.go finds out what has become of it,
-// lost_mail.go gives it back to the inbox, and repeat.go prints what the inbox does not.
+// This file describes and stores the ids of the mail that hooks and waiters print. receipts.go finds out what has become
+// of it, lost_mail.go gives it back to the inbox, and repeat.go prints what the inbox does not.
 
 // savesMail reports whether the mail of a session is saved until its conversation has it.
 func savesMail(s *Record) bool {
@@ -29,7 +29,7 @@ func (r *Registry) editSavedMail(ctx context.Context, s *Record, edit func(recei
 
 // tryEditSavedMail is editSavedMail, and also reports whether the result has been stored.
 func (r *Registry) tryEditSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) (edited receipts.Mail, isStored bool) {
-	ctx, cancel := git.HalfTime(ctx)
+	ctx, cancel := deadline.Half(ctx)
 	defer cancel()
 	err := r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
 		edited = edit(mail).Pruned()

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
@@ -220,15 +219,6 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 		return remote, upstream
 	}
 	return "origin", local
-}
-
-// HalfTime returns a context with half of the time that ctx has left. A hook runs git with it, so
-// that enough time remains to pull the mail.
-func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
-	if deadline, ok := ctx.Deadline(); ok {
-		return context.WithTimeout(ctx, time.Until(deadline)/2)
-	}
-	return ctx, func() {}
 }
 
 // repositoryName returns the path of a remote on its server, such as me/app for

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/lib/deadline"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -29,7 +30,7 @@ func MayHaveMoved(s *rules.Session) bool {
 // Checkout runs git to find the remote branch to which the worktree in folder would push. If git
 // fails, the result's GitError says why.
 func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Checkout) {
-	ctx, cancel := git.HalfTime(ctx)
+	ctx, cancel := deadline.Half(ctx)
 	defer cancel()
 	c.GitFiles = git.UpstreamFiles(folder, r.Home)
 	c.Fingerprint = git.Fingerprint(c.GitFiles)                 // before git reads them, so that a change meanwhile is noticed
