@@ -60,10 +60,11 @@ func TestUnscheduleFreesTheIDOfAnOldReminder(t *testing.T) {
 	h.wantPublished("the same id", h.remind("d", daySeconds), app.Published{Scheduled: 3})
 }
 
-// The extra second is what rounding adds to a delay.
+// The extra second is what rounding adds to a delay. The last script starts half a minute earlier each week.
 // Rules: TIME-5.2
 func TestRegularJobWithAFixedIDIsNeverDropped(t *testing.T) {
-	for _, job := range []struct{ period, delay int64 }{{daySeconds, 3600}, {daySeconds, daySeconds + 1}, {7 * daySeconds, 7*daySeconds + 1}} {
+	const week = 7 * daySeconds
+	for _, job := range []struct{ period, delay int64 }{{daySeconds, 3600}, {daySeconds, daySeconds + 1}, {week, week + 1}, {week - 30, week + 1}} {
 		h := newHouse(t)
 		for run := range int64(4) {
 			h.at(1000 + run*job.period)

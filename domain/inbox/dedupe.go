@@ -6,9 +6,9 @@ import "github.com/tundish-go/tundish/domain"
 const DedupeTTL = 24 * 3600
 
 // DedupeLead is how many seconds before a scheduled message is due the last [DedupeTTL] of its id begins. So the id
-// is free in the last second before that time. A delay is rounded up into that second, and without this allowance a job
-// that is published once a day with a delay of one day would be a duplicate of the previous one (TIME-5.2).
-const DedupeLead = DedupeTTL + 1
+// is free in the last minute before that time. Otherwise a job that is published once a week with a delay of one week
+// would be a duplicate of the previous one whenever its script starts a little early (TIME-5.2).
+const DedupeLead = DedupeTTL + 60
 
 // Holds reports whether the record is still in effect at now, so that a publish with the same id is
 // a duplicate. A record from far in the future was made with a wrong clock and is ignored (STO-7).

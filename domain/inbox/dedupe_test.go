@@ -52,14 +52,14 @@ func TestDedupeHoldsWhileItsMessageWaits(t *testing.T) {
 	check := table.Of(t, waiting, func(f facts) bool { return f.record.HoldsFor(f.message, f.now) })
 	check("it waits", true, nil)
 	check("the record was extended", true, func(f *facts) { f.record = f.record.ExtendedFor(f.message) })
-	check("it is due in two seconds", true, func(f *facts) { f.now = due - 2 })
-	check("only the second that its delay was rounded up to is left", false, func(f *facts) { f.now = due - 1 })
+	check("it is due in just over a minute", true, func(f *facts) { f.now = due - 61 })
+	check("it is due in a minute", false, func(f *facts) { f.now = due - 60 })
 	check("it is overdue", false, func(f *facts) { f.now = due + 1 })
 	check("the message has another number", false, func(f *facts) { f.message.Number = 4 })
 	check("the message is in another queue", false, func(f *facts) { f.message.Queue = "r" })
 	check("the message has another id", false, func(f *facts) { f.message.Dedupe = "y" })
 
-	if extended := waiting.record.ExtendedFor(waiting.message); !extended.Holds(due-2) || extended.Holds(due-1) {
+	if extended := waiting.record.ExtendedFor(waiting.message); !extended.Holds(due-61) || extended.Holds(due-60) {
 		t.Errorf("the record %+v does not end when its message stops waiting", extended)
 	}
 	if got := waiting.record.ExtendedFor(Scheduled{}); got != waiting.record {
