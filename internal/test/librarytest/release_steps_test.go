@@ -13,7 +13,14 @@ type upgradeStep struct {
 }
 
 // upgradeSteps excuses the breaks since the last release. Each release empties it.
-var upgradeSteps = []upgradeStep{}
+var upgradeSteps = []upgradeStep{
+	{quote: "set `UserInbox: true`", edits: []string{
+		`tundish.Options{Database: os.Getenv("INBOX")}`, `tundish.Options{Database: os.Getenv("INBOX"), UserInbox: true}`,
+		"tundish.Open(ctx, tundish.Options{})", "tundish.Open(ctx, tundish.Options{UserInbox: true})",
+	}},
+	{quote: "add a method `Equal`", names: []string{"ports.Expressions"}},
+	{quote: "add `ScheduledHeads` to it", names: []string{"ports/storage.Remote"}},
+}
 
 func TestEachBreakHasAnUpgradeStep(t *testing.T) {
 	guide := edition{}.read(t, "docs/guides/upgrading.md")
