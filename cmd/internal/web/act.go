@@ -28,7 +28,7 @@ type action func(context.Context, form) (notice, error)
 // actions returns the actions by the name in their path.
 func (s *server) actions() map[string]action {
 	return map[string]action{
-		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo,
+		"send": s.sendText, "reply": s.sendText, "ack": s.ack, "undo": s.undo,
 		"nack": s.nack, "unpark": s.unpark, "cancel": s.cancel, "pause": s.pause, "unpause": s.unpause,
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume,
 		"aside": s.setAside, "relist": s.listAgain,
@@ -51,7 +51,7 @@ func newForm(action string, fields url.Values) form {
 	}
 
 	request := maps.Clone(fields)
-	for _, circumstance := range []string{"back", "open", "seen"} {
+	for _, circumstance := range []string{"back", "open", "seen", "instead"} {
 		request.Del(circumstance)
 	}
 	f := form{Values: fields, id: fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(request.Encode())))}
@@ -91,12 +91,12 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	f := newForm(name, r.PostForm)
 	// Ignore cancellation, because a second click makes the browser cancel the first request.
 	result, err := s.performOnce(context.WithoutCancel(r.Context()), perform, f)
+	next := localURL(f.Get("back"))
 	if err != nil {
-		s.renderError(w, err)
+		s.renderRefusal(w, err, next.String())
 		return
 	}
 
-	next := localURL(f.Get("back"))
 	if result.question != nil {
 		next = &url.URL{Path: r.URL.Path, RawQuery: url.Values{"question": {f.id}, "back": {next.String()}}.Encode()}
 	} else {

@@ -14,7 +14,7 @@ func (s *server) setAside(ctx context.Context, f form) (notice, error) {
 	if err != nil {
 		return notice{}, err
 	}
-	return notice{Text: "Set aside until it changes: " + entry}, nil
+	return notice{Text: "Set aside until it changes: " + entry, undo: reversal{"relist", "entry", f.Values["entry"]}}, nil
 }
 
 func (s *server) listAgain(ctx context.Context, f form) (notice, error) {

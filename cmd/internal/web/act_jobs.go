@@ -47,7 +47,7 @@ func (s *server) readRunningJob(ctx context.Context, f form) (job, error) {
 	}
 	if j.State != jobs.Running || j.Owner != f.Get("as") {
 		return job{}, &domain.Error{
-			Code: domain.Claimed, Text: fmt.Sprintf("nothing was changed, because %s no longer runs job %d", domain.Shorten(f.Get("as")), f.item),
+			Code: domain.Claimed, Text: fmt.Sprintf("nothing was changed, because %s no longer runs job %d, whose state is now “%s”", domain.Shorten(f.Get("as")), f.item, j.State.Word()),
 			Remedy: "look at the job again",
 		}
 	}

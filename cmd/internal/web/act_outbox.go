@@ -21,16 +21,24 @@ func (s *server) readPrompt(ctx context.Context, f form) (outbox.Entry, error) {
 	}
 	i := slices.IndexFunc(entries, func(e outbox.Entry) bool { return e.ID == f.Get("id") })
 	if i < 0 {
-		return outbox.Entry{}, newPromptError(f, promptIsGone)
+		return outbox.Entry{}, s.newGonePromptError(ctx, f)
 	}
 	return entries[i], nil
 }
 
-// The reasons why a form about a prompt comes too late.
-const (
-	promptIsGone       = "has been delivered or deleted"
-	promptIsNotInError = "is no longer in error"
-)
+const promptIsNotInError = "is no longer in error"
+
+// newGonePromptError says what has become of a form's prompt, which has left the outbox.
+func (s *server) newGonePromptError(ctx context.Context, f form) error {
+	prompt, isKnown, err := s.OutboxView().FindPrompt(ctx, f.Get("id"))
+	switch {
+	case err != nil:
+		return newPromptError(f, "has been delivered or deleted")
+	case isKnown && !prompt.DeliveredAt.IsZero():
+		return newPromptError(f, "has been delivered")
+	}
+	return newPromptError(f, "is gone, and no delivery of it is on record")
+}
 
 func newPromptError(f form, reason string) error {
 	return &domain.Error{
@@ -111,7 +119,7 @@ func (s *server) retryWith(ctx context.Context, f form, q question, options outb
 	case err != nil:
 		return err
 	case result == outbox.RetryNotFound:
-		return newPromptError(f, promptIsGone)
+		return s.newGonePromptError(ctx, f)
 	case result == outbox.RetryBusy:
 		return askAfterBusy(f, q)
 	case result == outbox.RetryNotError:
@@ -165,7 +173,7 @@ func (s *server) dismiss(ctx context.Context, f form) (notice, error) {
 	case err != nil:
 		return notice{}, err
 	case result == outbox.DismissNotFound:
-		return notice{}, newPromptError(f, promptIsGone)
+		return notice{}, s.newGonePromptError(ctx, f)
 	case result == outbox.DismissBusy:
 		return notice{}, askAfterBusy(f, q)
 	}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
@@ -60,15 +59,17 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 	p.Data = data
 	data.describe(name, state, blocking)
 	data.Others, _ = s.repositories(state, blocking)
+	addFields(data.Others, p, name)
 	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Agent: name, Limit: recentEvents}); err != nil {
 		return err
 	}
+	data.History.IsUnknown = !data.Known && !p.IsStarting
 	if err := s.readThread(r, data); err != nil {
 		return err
 	}
 
 	if p.canWriteTo(name) {
-		if data.Field, err = s.fieldFor(r, *p, data); err != nil {
+		if data.Field, err = s.fieldFor(r, *p, name); err != nil {
 			return err
 		}
 	}
@@ -198,58 +199,33 @@ func isOnOtherServer(branches []session.Upstream, key, server string) bool {
 	return len(withKey) > 0 && !slices.ContainsFunc(withKey, func(branch session.Upstream) bool { return branch.MayBeOn(server) })
 }
 
-// openQuestion returns the message that the page's text field should answer, or the zero Letter. If
-// the agent is blocked on a question to the person, it returns that question. Otherwise it returns
-// the newest open message to the person, preferring questions. It then ignores messages from before
-// the person last wrote, so that a follow-up is not sent as an answer.
-func (d *agentData) openQuestion(person string) (question app.Letter) {
-	for _, q := range slices.Backward(d.Waits) { // newest first, because the command that asked an earlier one may have been killed
-		if q.To == person {
-			return q
-		}
+// OnlyQuestion returns the id of the question to a person that blocks the agent, or 0 if there are none or several.
+func (d *agentData) OnlyQuestion(person string) int64 {
+	if waiting := questionsBetween(d.Waits, d.Name, person); len(waiting) == 1 {
+		return waiting[0].ID
 	}
-	for _, l := range d.Letters {
-		isOpen := l.To == person && !l.Done
-		displacesQuestion := l.Until == 0 && question.Until != 0 // a plain message must not replace a question
-		if l.From == person {
-			question = app.Letter{}
-		} else if isOpen && !displacesQuestion {
-			question = l
-		}
-	}
-	return question
+	return 0
 }
 
-// fieldFor returns the text field below a conversation (WEB-9.2).
-func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, error) {
-	question, err := s.messageToAnswer(r, agent)
-	if err != nil {
+// fieldFor returns the text field below a conversation. It answers only a message that the request names: a link does
+// that with the parameter "re", and a live update with the field's key in "draft" (WEB-9.2).
+func (s *server) fieldFor(r *http.Request, p page, agent string) (*field, error) {
+	key := draftKey{agent: agent, message: queryInt(r, "re")}
+	if r.Form.Has("draft") {
+		key = parseDraftKey(r.FormValue("draft"))
+	}
+	if key.agent != agent || key.message == 0 {
+		return p.WriteTo(agent), nil
+	}
+
+	l, err := s.readDraftsMessage(r.Context(), key)
+	switch {
+	case err != nil:
 		return nil, err
+	case l.ID == 0:
+		return new(p.answerToRemoved(key)), nil
+	case l.From != agent:
+		return p.WriteTo(agent), nil
 	}
-	if question.ID == 0 {
-		return p.WriteTo(agent.Name), nil
-	}
-	answer := p.AnswerWithGist(question)
-	return &answer, nil
-}
-
-// messageToAnswer returns the message that the field answers, or the zero Letter for a new message. That is the one in
-// the URL parameter "re", or else the first open one in the parameters "draft", or else the result of openQuestion.
-// In both parameters, 0 stands for a new message.
-func (s *server) messageToAnswer(r *http.Request, agent *agentData) (app.Letter, error) {
-	chosen := r.Form["re"]
-	for i, id := range slices.Concat(chosen, r.Form["draft"]) {
-		if id == "0" {
-			return app.Letter{}, nil
-		}
-		number, _ := strconv.ParseInt(id, 10, 64) // there is no item 0
-		l, err := s.readMessage(r.Context(), number)
-		if err != nil {
-			return app.Letter{}, err
-		}
-		if isChosen := i < len(chosen); l.From == agent.Name && (isChosen || !isClosed(l)) {
-			return l, nil
-		}
-	}
-	return agent.openQuestion(s.Person), nil
+	return new(p.AnswerWithGist(l)), nil
 }

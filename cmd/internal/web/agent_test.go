@@ -4,7 +4,7 @@ import "testing"
 
 // A host kills a command that waits too long, and the agent asks again.
 // Rules: WEB-9.2
-func TestFieldAnswersTheQuestionThatStillBlocks(t *testing.T) {
+func TestFieldMayTakeOnlyTheQuestionThatStillBlocks(t *testing.T) {
 	r := newRig(t)
 	killed := r.page.Sessions.LockQuestion(1)
 	r.question("fixer", "ann", "May I drop it?")
@@ -12,5 +12,5 @@ func TestFieldAnswersTheQuestionThatStillBlocks(t *testing.T) {
 	defer r.page.Sessions.LockQuestion(2)(true)
 	r.question("fixer", "ann", "May I rename it instead?")
 	inOrder(t, r.get("/"), "May I rename it instead?", "May I drop it?")
-	inOrder(t, r.get("/agent?name=fixer"), `<form class="write"`, `name="item" value="2"`, "#2</a>: May I rename it instead?")
+	inOrder(t, r.get("/agent?name=fixer"), `data-question="2"`)
 }

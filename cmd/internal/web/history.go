@@ -21,16 +21,23 @@ const (
 
 // historyData is one page of the events of tundish log, with the newest first (WEB-13).
 type historyData struct {
-	Agent  string // empty for all
-	Days   []historyDay
-	Before int64 // this page shows events before this Unix second; 0 for the newest page
-	Older  int64 // the value of Before for the next older page; 0 if there is none
+	Agent     string // empty for all
+	IsUnknown bool   // neither the inbox nor a session knows Agent
+	Days      []historyDay
+	Before    int64 // this page shows events before this Unix second; 0 for the newest page
+	Older     int64 // the value of Before for the next older page; 0 if there is none
 }
 
 // historyDay has the events of one day.
 type historyDay struct {
-	Name    string
-	Entries []history.Entry
+	ID, Name string
+	Entries  []historyRow
+}
+
+// historyRow is an event with the id of its row.
+type historyRow struct {
+	history.Entry
+	ID string
 }
 
 func (s *server) fillHistory(r *http.Request, p *page) error {
@@ -56,6 +63,14 @@ func (s *server) fillHistory(r *http.Request, p *page) error {
 		return err
 	}
 
+	if query.Agent != "" && len(data.Days) == 0 {
+		state, err := s.loadSnapshot(r.Context(), p)
+		if err != nil {
+			return err
+		}
+		data.IsUnknown = !p.IsStarting && !slices.ContainsFunc(state.Status.Agents, func(a service.Agent) bool { return a.Name == query.Agent })
+	}
+
 	data.Before = before
 	p.Data = data
 	return nil
@@ -67,14 +82,26 @@ func (s *server) readHistory(ctx context.Context, query service.HistoryQuery) (h
 	if !part.Older.IsZero() {
 		data.Older = part.Older.Unix()
 	}
-	for _, entry := range slices.Backward(history.JoinWakeUps(part.Entries)) {
-		if name := dayName(entry.At, s.Now()); len(data.Days) == 0 || data.Days[len(data.Days)-1].Name != name {
-			data.Days = append(data.Days, historyDay{Name: name})
+	for _, row := range slices.Backward(historyRows(history.JoinWakeUps(part.Entries))) {
+		if name := dayName(row.At, s.Now()); len(data.Days) == 0 || data.Days[len(data.Days)-1].Name != name {
+			data.Days = append(data.Days, historyDay{ID: rowID("day", row.At.Format(time.DateOnly)), Name: name})
 		}
 		day := &data.Days[len(data.Days)-1]
-		day.Entries = append(day.Entries, entry)
+		day.Entries = append(day.Entries, row)
 	}
 	return data, err
+}
+
+// historyRows derives each row's id from its event, which has no id of its own. Equal events are numbered from the
+// oldest, so a new one changes no other id (WEB-11.4).
+func historyRows(entries []history.Entry) []historyRow {
+	rows, counts := make([]historyRow, len(entries)), map[string]int{}
+	for i, e := range entries {
+		name := digest(rowID(e.At.UnixMicro(), e.Kind, e.Agent, e.Items, e.Queue, e.Repo, e.Branch, e.Reason))
+		counts[name]++
+		rows[i] = historyRow{e, rowID("event", name, counts[name])}
+	}
+	return rows
 }
 
 func dayName(at, now time.Time) string {

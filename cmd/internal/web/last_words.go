@@ -14,8 +14,8 @@ const homeWordsBytes = 280
 // stopWordsBytes is how much of them the entry of a plain stop repeats.
 const stopWordsBytes = 100
 
-// addLastWords gives each resting agent its last words, and each agent one field for a message.
-func addLastWords(groups []repository, state *snapshot, p *page) {
+// addLastWords gives each resting agent its last words.
+func addLastWords(groups []repository, state *snapshot) {
 	for _, group := range groups {
 		for i := range group.Agents {
 			agent := &group.Agents[i]
@@ -24,9 +24,6 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 			agent.Said.Earlier = nil
 			for _, text := range state.LastWords[agent.Name].Earlier {
 				agent.Said.Earlier = append(agent.Said.Earlier, humanize.Ending(text, homeWordsBytes))
-			}
-			if !agent.isRepeat && !p.ReadOnly && p.canWriteTo(agent.Name) {
-				agent.Answer = p.WriteTo(agent.Name)
 			}
 		}
 	}

@@ -77,8 +77,10 @@ func TestFieldShowsWhichMessageItAnswers(t *testing.T) {
 	for range 60 {
 		r.send("reviewer", "fixer", "noise")
 	}
-	inOrder(t, r.get("/agent?name=fixer"), ">read<", "Keep the schema", "A long story.", "progress", "/do/reply", `name="item" value="3"`, "#3</a>: Which one?")
-	for re, want := range map[string]string{"4": "#4</a>: progress", "0": "/do/send", "5": "#3</a>: Which one?", "999": "#3</a>: Which one?"} {
+	inOrder(t, r.get("/agent?name=fixer"), `data-question="3"`, ">read<", "Keep the schema", "A long story.", "progress", "/do/send")
+	for re, want := range map[string]string{
+		"3": "#3</a>: Which one?", "4": "#4</a>: progress", "0": "Write to fixer", "5": "Write to fixer", "999": "#999 was taken back or deleted",
+	} {
 		inOrder(t, r.get("/agent?name=fixer&re="+re), `<form class="write"`, want)
 	}
 	r.reply(3, "The first")

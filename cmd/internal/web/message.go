@@ -2,7 +2,6 @@ package web
 
 import (
 	"context"
-	"fmt"
 	"html/template"
 	"slices"
 	"strings"
@@ -59,58 +58,17 @@ func isLong(text string) bool {
 	return lines > foldLines
 }
 
-// field is a form with a text area. The browser saves its draft under Key (WEB-11).
-type field struct {
-	button
-	Key, To  string
-	Re       int64
-	About    string // the gist of the message that it answers, if that is not shown next to it
-	IsClosed bool   // that message was answered or marked as done
-}
-
-// Answer returns the form for replying to a message. The browser saves an unsent reply under a key
-// that includes the message's time, because a new database reuses ids. The form says whether the
-// user sees the message as open.
-func (p page) Answer(l app.Letter) field {
-	to := l.From
-	if to == p.Person {
-		to = l.To
-	}
-	answer := field{Key: fmt.Sprintf("%s %d %d", to, l.ID, l.At), To: to, Re: l.ID, IsClosed: l.From != p.Person && isClosed(l)}
-	open := ""
-	if l.From != p.Person && !answer.IsClosed {
-		open = "yes"
-	}
-	answer.button = p.Button("reply", "Your answer to "+to, "item", l.ID, "open", open)
-	return answer
-}
-
-// AnswerWithGist is Answer for a form that is not shown next to its message.
-func (p page) AnswerWithGist(l app.Letter) field {
-	answer := p.Answer(l)
-	answer.About = service.Gist(l.Text)
-	return answer
-}
-
 // isClosed reports whether a message was answered or marked as done, and its sender does not wait (WEB-3.7).
 func isClosed(l app.Letter) bool { return l.Done && !l.Blocks }
 
-// canWriteTo reports whether a name is somebody else's, and fits a mailbox.
-func (p page) canWriteTo(name string) bool {
-	_, err := inbox.Mailbox(name)
-	return err == nil && name != p.Person
-}
-
-// WriteTo returns the form for a new message to an agent.
-func (p page) WriteTo(name string) *field {
-	return &field{button: p.Button("send", "Write to "+name, "to", name), Key: name + " 0", To: name}
-}
-
-// Done returns the button that marks messages to the person as done.
+// Done returns the button that marks messages to the person as done. It says whether the user sees that a sender waits.
 func (p page) Done(label string, letters ...app.Letter) button {
 	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person).staying()
 	for _, l := range letters {
 		b.Fields = append(b.Fields, "item", toString(l.ID))
+		if l.Blocks {
+			b.Fields = append(b.Fields, "declines", "yes")
+		}
 	}
 	return b
 }

@@ -6,8 +6,14 @@ import "fmt"
 type notice struct {
 	Text     string
 	Notes    []string // warnings, in the words of the commands
-	Closed   []int64  // the messages that "Undo" opens again
 	IsRepeat bool     // the form had been submitted before, and did nothing this time
+	undo     reversal // zero if the action cannot be undone
+}
+
+// reversal is the form that undoes an action. Its one field names the same targets.
+type reversal struct {
+	action, field string
+	targets       []string
 }
 
 func noticef(format string, args ...any) notice { return notice{Text: fmt.Sprintf(format, args...)} }
@@ -19,16 +25,17 @@ func (n notice) with(notes ...string) notice {
 }
 
 // Fades reports whether the notice only confirms an action, and so disappears by itself (WEB-3.8).
-func (n notice) Fades() bool { return len(n.Notes) == 0 && len(n.Closed) == 0 && !n.IsRepeat }
+func (n notice) Fades() bool { return len(n.Notes) == 0 && n.undo.action == "" && !n.IsRepeat }
 
 // Undo returns the button that reverses the action of the page's notice, or nil if there is none.
 func (p page) Undo() *button {
-	if len(p.Notice.Closed) == 0 {
+	reverse := p.Notice.undo
+	if reverse.action == "" {
 		return nil
 	}
-	undo := p.Button("undo", "Undo").staying()
-	for _, id := range p.Notice.Closed {
-		undo.Fields = append(undo.Fields, "item", toString(id))
+	undo := p.Button(reverse.action, "Undo").staying()
+	for _, target := range reverse.targets {
+		undo = undo.With(reverse.field, target)
 	}
 	return &undo
 }

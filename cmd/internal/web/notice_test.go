@@ -105,7 +105,7 @@ func TestMessageThatIsClosedKeepsItsDraftAndAsks(t *testing.T) {
 	r.wantMail("fixer", "1:No,1:Yes")
 
 	note := r.send("docs", "ann", "The guide is merged")
-	for _, path := range []string{"/agent?name=docs", fmt.Sprint("/item?id=", note)} {
+	for _, path := range []string{fmt.Sprint("/agent?name=docs&re=", note), fmt.Sprint("/item?id=", note)} {
 		r.must(r.inbox.Reopen(t.Context(), "ann", []int64{note}))
 		b.visit(path)
 		b.Shortcut("a")

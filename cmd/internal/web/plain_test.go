@@ -50,8 +50,9 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 		t.Error(text)
 	}
 	visit("/agent?name=fixer")
-	run(b, chromedp.SendKeys("textarea", "And the docs?"))
-	press("send", "Your message was sent to fixer.")
+	run(b, chromedp.SendKeys("#talk textarea", "And the docs?"))
+	click("#talk .write button")
+	see("Your message was sent to fixer.")
 	run(b, chromedp.Evaluate[chromedp.Void]("history.back()"))
 	b.Until("!location.search.includes('done')")
 	visit("/agent?name=fixer")

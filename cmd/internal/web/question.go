@@ -15,6 +15,8 @@ type question struct {
 	Warnings []string // whole sentences
 	Yes      string   // the label of the button that confirms
 	Refusal  string   // why the user's last click did nothing, or empty
+	// Waiting has the ids of the messages that the form's text can answer instead. Each gets a button.
+	Waiting []int64
 	// state stands for the facts that matter to the decision, but are in no warning. It must not change
 	// with ordinary progress, such as a renewed lease.
 	state string
@@ -56,7 +58,7 @@ func (f form) ask(q question) error {
 	return &q
 }
 
-// serveQuestion shows a question, with a button that submits its form again. If the question has been
+// serveQuestion shows a question, with the buttons that submit its form again. If the question has been
 // answered or forgotten, as after the browser's Back button, it leads to the page that the form came from.
 func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
 	back := localURL(r.FormValue("back")).String()
@@ -72,15 +74,25 @@ func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
 	fields.Del("once")
 	fields["seen"] = q.facts()
 
-	confirm := p.Button(r.PathValue("action"), q.Yes)
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		for _, value := range fields[name] {
-			confirm.Fields = append(confirm.Fields, name, value)
+	newButton := func(label string) button {
+		b := p.Button(r.PathValue("action"), label)
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			for _, value := range fields[name] {
+				b.Fields = append(b.Fields, name, value)
+			}
 		}
+		return b
+	}
+	confirm := newButton(q.Yes)
+
+	var answers []button
+	for _, id := range q.Waiting {
+		fields.Set("instead", toString(id))
+		answers = append(answers, newButton(fmt.Sprintf("Send it as the answer to #%d", id)))
 	}
 	p.Data = struct {
 		Question *question
-		Confirm  button
-	}{q, confirm}
+		Buttons  []button
+	}{q, append(answers, confirm)}
 	s.render(w, http.StatusOK, "ask", p)
 }

@@ -1,11 +1,11 @@
 package web
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/rand"
 	"fmt"
 	"html/template"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -86,12 +86,26 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	if err == nil && p.Open == 0 { // count the open messages, unless fill has done so
 		_, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person})
 	}
+	if domain.CodeOf(err) == domain.NotFound && p.Notice.Text != "" { // the action has worked, although its page is gone
+		http.Redirect(w, r, "/?"+url.Values{"done": r.Form["done"]}.Encode(), http.StatusSeeOther)
+		return
+	}
 	if err != nil {
 		s.renderError(w, err)
 		return
 	}
 
-	s.render(w, http.StatusOK, templateOf(r.URL.Path), p)
+	text, ok := s.execute(w, templateOf(r.URL.Path), p)
+	if !ok {
+		return
+	}
+	tag := strconv.Quote(digest(strings.ReplaceAll(text, p.Once, ""))) // only the token differs each time (WEB-5.8)
+	w.Header().Set("ETag", tag)
+	if r.Header.Get("If-None-Match") == tag {
+		w.WriteHeader(http.StatusNotModified)
+		return
+	}
+	_, _ = io.WriteString(w, text)
 }
 
 // queryInt returns a numeric parameter, or 0 if it is missing, invalid or negative.
@@ -102,21 +116,30 @@ func queryInt(r *http.Request, name string) int64 {
 
 func templateOf(path string) string { return cmp.Or(strings.Trim(path, "/"), "home") }
 
-// render executes a template into a buffer before it writes, so that an error never leaves half a
-// page.
-func (s *server) render(w http.ResponseWriter, status int, name string, p page) {
-	var b bytes.Buffer
+// execute returns a whole page, so that an error never leaves half of one, and sets its content type. If it fails, it
+// has responded with the error.
+func (s *server) execute(w http.ResponseWriter, name string, p page) (text string, ok bool) {
+	var b strings.Builder
 	if err := s.pages.ExecuteTemplate(&b, name, p); err != nil {
 		http.Error(w, "the page cannot be shown: "+err.Error(), http.StatusInternalServerError)
-		return
+		return "", false
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.WriteHeader(status)
-	_, _ = b.WriteTo(w)
+	return b.String(), true
+}
+
+func (s *server) render(w http.ResponseWriter, status int, name string, p page) {
+	if text, ok := s.execute(w, name, p); ok {
+		w.WriteHeader(status)
+		_, _ = io.WriteString(w, text)
+	}
 }
 
 // renderError shows an error page, with the HTTP status that fits the error's code.
-func (s *server) renderError(w http.ResponseWriter, err error) {
+func (s *server) renderError(w http.ResponseWriter, err error) { s.renderRefusal(w, err, "/") }
+
+// renderRefusal is renderError for a form, with a link to the page back that the form came from.
+func (s *server) renderRefusal(w http.ResponseWriter, err error, back string) {
 	status := http.StatusInternalServerError
 	switch domain.CodeOf(err) {
 	case domain.NotFound:
@@ -128,7 +151,7 @@ func (s *server) renderError(w http.ResponseWriter, err error) {
 	case domain.Busy:
 		status = http.StatusServiceUnavailable
 	}
-	s.render(w, status, "error", page{Title: "That did not work", Person: s.Person, Database: s.Database, Version: s.Version, Data: err.Error()})
+	s.render(w, status, "error", page{Title: "That did not work", Person: s.Person, Database: s.Database, Version: s.Version, Back: back, Data: err.Error()})
 }
 
 // button is a form with hidden fields that posts to /do/Action.

@@ -56,6 +56,9 @@ func (s *server) runnerPause(item int64, d jobs.Delivery) string {
 	now := s.Now()
 	for event := range s.Sessions.History(records.EventQuery{Kind: history.RunPaused, Since: now.Add(-longestPause)}) {
 		if event.Until.After(now) && slices.Contains(event.Items, item) {
+			if s.lastRun(history.RunEnded, event.Queue).After(event.At) {
+				return ""
+			}
 			return fmt.Sprintf("Its runner pauses until %s: %s", humanize.Clock(event.Until.Unix(), now), event.Reason)
 		}
 	}

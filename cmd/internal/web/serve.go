@@ -117,7 +117,7 @@ func (s *server) handler() http.Handler {
 
 	public := http.NewServeMux()
 	public.HandleFunc("GET /style.css", s.serveAsset("text/css; charset=utf-8"))
-	for _, script := range []string{"page", "live", "morph", "drafts", "keys"} {
+	for _, script := range []string{"page", "live", "morph", "drafts", "keys", "rows", "field"} {
 		public.HandleFunc("GET /"+script+".js", s.serveAsset("text/javascript; charset=utf-8"))
 	}
 	public.HandleFunc("GET /icon.svg", s.serveAsset("image/svg+xml"))

@@ -49,7 +49,7 @@ func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	if text := r.get("/"); !strings.Contains(text, "May I merge?") || !strings.Contains(text, "There is much to read here") || strings.Contains(text, `id="agent-ann"`) {
 		t.Error(text)
 	}
-	inOrder(t, r.get("/agent?name=planner"), "still being read", "May I merge?", "/do/reply")
+	inOrder(t, r.get("/agent?name=planner"), "still being read", "May I merge?", "/do/send")
 	close(free)
 	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	if text := r.get("/"); !strings.Contains(text, `id="agent-ann"`) || strings.Contains(text, "There is much to read here") {

@@ -51,8 +51,7 @@ func TestDoneLeavesNobodyWaitingInSilence(t *testing.T) {
 	r := newRig(t)
 	first := r.question("fixer", "ann", "May I merge?")
 	r.question("docs", "ann", "May I publish?")
-	_, to := r.post("ack", "item", "1", "as", "ann", "subscription", "mail:ann")
-	inOrder(t, r.get(to), "Done with #1", "no answer")
+	inOrder(t, r.click(r.get("/"), "Done"), "Done with #1", "no answer")
 	if got := r.answerTo(first); got != declinedAnswer {
 		t.Errorf("the agent has got %q", got)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
-	"github.com/chromedp/chromedp/kb"
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -105,7 +104,7 @@ func TestDraftOfAClosedMessageDoesNotTakeTheField(t *testing.T) {
 	b.visit("/agent?name=fixer")
 	r.send("docs", "fixer", "news") // a live update must have come
 	b.Until("document.querySelector('#waits td')?.innerText === '1'")
-	b.Script("document.querySelector('#talk textarea').select()")
+	b.See("#talk > .write", "Answers #2")
 	run(b, chromedp.Focus("#talk textarea"))
 	b.Write("Yes")
 	b.SendField()
@@ -116,32 +115,6 @@ func TestDraftOfAClosedMessageDoesNotTakeTheField(t *testing.T) {
 
 	b.visit("/item?id=1")
 	b.drafts("1=Not sure")
-}
-
-// Rules: WEB-11.1
-func TestFieldWithTheFocusKeepsItsTarget(t *testing.T) {
-	short.Skip(t)
-	r := newRig(t)
-	r.send("ann", "fixer", "Hello")
-	b := r.open()
-	b.visit("/agent?name=fixer")
-	b.Shortcut("a")
-	asked := r.question("fixer", "ann", "May I delete the bucket?")
-	b.See("#thread", "May I delete the bucket?")
-	b.Write("Go on")
-	b.SendField()
-	b.SeeNotice("was sent")
-	r.wantMail("fixer", "0:Hello,0:Go on")
-
-	run(b, chromedp.KeyEvent(kb.Escape))
-	b.SelectRow("May I delete the bucket?")
-	b.Shortcut("a")
-	b.Write("No")
-	b.SendField()
-	b.SeeNotice("Your answer to #2")
-	if got := r.answerTo(asked); got != "No" {
-		t.Errorf("the agent has got %q", got)
-	}
 }
 
 // Rules: WEB-3.9, JOB-7.4

@@ -28,7 +28,7 @@ func TestTypingGoesOnInTheFieldAfterASend(t *testing.T) {
 	r.send("fixer", "ann", "Review notes")
 	r.send("fixer", "ann", "Which port?")
 	b := r.open()
-	b.visit("/agent?name=fixer")
+	b.visit("/agent?name=fixer&re=2")
 
 	b.typeAtOnce("a8080")
 	b.SendField()
@@ -48,7 +48,7 @@ func TestAnswerIsTypedWhileTheServerIsSlow(t *testing.T) {
 	r.send("fixer", "ann", "Add a test?")
 	r.question("fixer", "ann", "May I delete the bucket?")
 	b := r.open()
-	b.visit("/agent?name=fixer")
+	b.visit("/agent?name=fixer&re=2")
 	b.typeAtOnce("aNo")
 	r.send("fixer", "ann", "Update the docs?") // this row comes with a live update
 	b.See("#thread", "Update the docs?")
@@ -66,6 +66,7 @@ func TestAnswerIsTypedWhileTheServerIsSlow(t *testing.T) {
 	b.Script("release()")
 	b.typeAtOnce(" it")
 	b.SendField()
+	b.ClickOn("Send it anyway") // the agent still waits for another answer
 	b.SeeNotice("Your answer to #3")
 	r.wantMail("fixer", "3:just do it")
 	for row, draft := range map[string]string{"Add a test?": "1=always, and thanks", "May I delete the bucket?": "2=No"} {

@@ -156,12 +156,12 @@ func (tab *Tab) Write(text string) {
 	Run(tab, chromedp.KeyEvent(text))
 }
 
-// SelectRow waits for a row that has a text, and presses j until the first such row is selected. The text alone is
-// not enough, because the history can show a message one update before its row appears.
+// SelectRow waits for a row that has a text, and presses j until the first such row is selected. It does not wait for
+// a row of the history, because that can show a message one update before its row appears.
 func (tab *Tab) SelectRow(text string) {
 	tab.t.Helper()
-	tab.Until(fmt.Sprintf("[...document.querySelectorAll('[data-row]')].some(row => row.checkVisibility() && row.innerText.includes(%q))", text))
-	tab.Script("document.activeElement.blur()")
+	tab.Until(fmt.Sprintf("[...document.querySelectorAll('[data-row]:not(#history *)')].some(row => row.checkVisibility() && row.innerText.includes(%q))", text))
+	tab.Script("document.getElementById('find').focus(); document.activeElement.blur()") // so that j begins at the top
 	for range 50 {
 		tab.Shortcut("j")
 		if Run(tab, chromedp.Evaluate[bool](fmt.Sprintf("!!document.activeElement.closest('[data-row]')?.innerText.includes(%q)", text))) {

@@ -11,7 +11,7 @@ export function remember(key, value) {
 
 export const fields = () => [...document.querySelectorAll('[data-draft]')]
 
-// A field that is in use keeps its target. Sending frees it, even if it still has the focus.
+// A field that is in use stays on the page. Sending frees it, even if it still has the focus.
 export const isInUse = field => field.value !== '' || field === document.activeElement && !field.form.matches('.sent')
 
 // Each draft has a token of its own. So one whose answer was lost can be sent again and counts once, while the
@@ -27,8 +27,13 @@ export function saveDraft(field) {
   remember('drafts', drafts)
 }
 
+// sentFrom returns all that a field has sent so far, as one text.
+const sent = new WeakMap()
+export const sentFrom = field => sent.get(field) ?? ''
+
 // dropSent removes what was sent from a draft. What has been typed since is a new one.
 export function dropSent(field, text) {
+  sent.set(field, sentFrom(field) + text)
   if (!field.value.startsWith(text)) return
   field.value = field.value.slice(text.length)
   tokens.delete(field)
@@ -48,8 +53,8 @@ export function restoreDrafts(replace = false) {
 // messageOf returns the id of the message that a key's draft answers: '0' for none.
 export const messageOf = key => key.split(' ')[1]
 
-// draftsFor returns messageOf for each draft for an agent, the latest first.
-export const draftsFor = agent => Object.keys(recall('drafts') ?? {}).filter(key => key.startsWith(`${agent} `)).map(messageOf).reverse()
+// draftKeys returns the keys of all drafts, the latest first.
+export const draftKeys = () => Object.keys(recall('drafts') ?? {}).reverse()
 
 addEventListener('input', ({ target }) => target.dataset.draft && saveDraft(target))
 addEventListener('storage', ({ key }) => key === `${inbox}drafts` && restoreDrafts(true))

@@ -58,18 +58,25 @@ function counterpart(old, page, copy = old.cloneNode()) {
   return copy
 }
 
-// keepRowsInUse edits the new page: a row that it lacks stays for as long as its field is in use, and says so.
+// keepRowsInUse edits the new page: a row stays in its place for as long as its field is in use. If its message is
+// closed, the server has sent a row that says so.
 function keepRowsInUse(page) {
-  const hasOtherPages = page.querySelector('#more-mail [rel]')
   for (const row of fields().filter(isInUse).map(field => field.closest('[data-row]')).filter(Boolean)) {
-    const copy = row.cloneNode(true), state = document.createElement('b')
-    for (const outdated of copy.querySelectorAll('.do, .session, .branch, .figures, .what > :not(.who), p.waits, .title > .state')) outdated.remove()
-    copy.classList.remove('blocks', 'new')
-    state.className = 'state'
-    state.textContent = row.matches('.letter') && !hasOtherPages ? 'This message is closed.' : 'No longer on this page.'
-    copy.querySelector('.who').after(' ', state)
-    counterpart(row, page, copy)
+    const closed = page.querySelector(`#${CSS.escape(row.id)}[data-closed]`)
+    closed?.remove()
+    counterpart(row, page, closed ?? leftover(row))
   }
+}
+
+// leftover returns a copy of a row that the new page lacks, without what may no longer be true.
+function leftover(row) {
+  const copy = row.cloneNode(true), state = document.createElement('b')
+  for (const outdated of copy.querySelectorAll('.do, .session, .branch, .figures, .what > :not(.who), p.waits, .title > .state')) outdated.remove()
+  copy.classList.remove('blocks', 'new')
+  state.className = 'state'
+  state.textContent = 'No longer on this page.'
+  copy.querySelector('.who').after(' ', state)
+  return copy
 }
 
 // keepRowsAbove edits the new page: new rows come below the pointer, and old ones leave a gap.
@@ -90,9 +97,11 @@ function keepRowsAbove(row, page) {
 const targetOf = form => [form.getAttribute('action'), ...[...form.querySelectorAll('input')]
   .filter(({ name }) => !['once', 'back', 'open'].includes(name)).map(input => input.getAttribute('value')), form.querySelector('textarea')?.dataset.draft].join('\n')
 
-// canBecome reports whether an old node may be changed into a new one. A button with the focus never gets another target.
+// canBecome reports whether an old node may be changed into a new one. A link or button with the focus never gets
+// another target.
 function canBecome(have, want, { focus, pointedForm }) {
   if (have?.nodeName !== want.nodeName) return false
+  if (have === focus && have.matches('a')) return have.getAttribute('href') === want.getAttribute('href')
   const hasFocusedButton = want.nodeName === 'FORM' && !have.matches('.write') && have.contains(focus)
   return !hasFocusedButton || have === pointedForm || targetOf(have) === targetOf(want)
 }
@@ -115,12 +124,12 @@ function morphChildren(from, to, before) {
   while (at) dropNext()
 }
 
-// isHeld reports whether a part of a form must stay as the person has seen it: all of a form that is in use or under
-// the pointer, if the new one has another target, and otherwise its hidden fields.
+// isHeld reports whether a part of a form must stay as the person has seen it: all of a form under the pointer, all of
+// a text field's form if the new one has another target, and the hidden fields of a form that is in use.
 function isHeld(have, want, { fieldsInUse, pointedForm }) {
   if (have === pointedForm) return true
-  if (!fieldsInUse.some(({ form }) => form === have.closest('form'))) return false
-  return have.matches('input') || have.matches('form') && targetOf(have) !== targetOf(want)
+  if (have.matches('.write:not(:empty)')) return targetOf(have) !== targetOf(want)
+  return have.matches('input') && fieldsInUse.some(({ form }) => form === have.form)
 }
 
 function morph(have, want, before) {

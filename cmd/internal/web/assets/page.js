@@ -1,21 +1,29 @@
 // Scripts are optional: each page and each form works without them.
-import { draftsFor, dropSent, isInUse, messageOf, restoreDrafts, tokenOf } from './drafts.js'
-import { keepFocus } from './keys.js'
+import { draftKeys, dropSent, fields, isInUse, messageOf, restoreDrafts, sentFrom, tokenOf } from './drafts.js'
+import { conversationField, followQuestion, pointField, releaseField, startField } from './field.js'
+import './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
+import { keepPlace, planMove } from './rows.js'
 
 const live = document.getElementById('live'), notices = document.getElementById('notices')
-const agent = document.getElementById('talk')?.dataset.agent
 let paused = false, outdated = false, due = false, silent = false, last = Promise.resolve()
 
 // inTurn runs requests one after the other, so that an older page never replaces a newer one.
 const inTurn = (request, failed) => last = last.then(request).catch(failed)
 
+// latest is the text of the last page that was loaded, and its tag. The server does not send an unchanged page again.
+let latest = {}
+addEventListener('pageshow', () => { latest = {} }) // after Back, its forms need new tokens
+
 async function load(address, options) {
-  const answer = await fetch(address, { signal: AbortSignal.timeout(60_000), ...options })
+  const known = latest, headers = known.tag && !options ? { 'If-None-Match': known.tag } : {}
+  const answer = await fetch(address, { signal: AbortSignal.timeout(60_000), headers, ...options })
     .catch(() => { throw new Error('tundish web does not answer. Start it, and try again.') })
-  const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
-  if (answer.ok) return page
+  const text = await answer.text(), isUnchanged = answer.status === 304
+  latest = isUnchanged ? known : { text, tag: answer.headers.get('ETag') }
+  const page = new DOMParser().parseFromString(latest.text, 'text/html')
+  if (answer.ok || isUnchanged) return Object.assign(page, { source: new URL(answer.url) })
   throw new Error((page.getElementById('error') ?? page.querySelector('h1') ?? page.body).textContent, { cause: answer.status })
 }
 
@@ -28,7 +36,7 @@ function say(text) {
 
 function show(page) {
   outdated = page.body.dataset.version !== document.body.dataset.version
-  if (!outdated) update(page)
+  if (!outdated) keepPlace(() => update(page))
   document.getElementById('main').classList.remove('deleted')
   complete()
   say('live')
@@ -36,6 +44,7 @@ function show(page) {
 
 function complete() {
   restoreDrafts()
+  followQuestion()
   for (const button of document.querySelectorAll('[data-copy]')) button.hidden = !navigator.clipboard
 }
 
@@ -50,23 +59,26 @@ function complain({ message }) {
   notices.querySelector('b').textContent = message
 }
 
-// setQuery changes the address in place. Without a value, it removes the name.
-function setQuery(name, value) {
-  const url = new URL(location)
-  value ? url.searchParams.set(name, value) : url.searchParams.delete(name)
+// takeQuery removes a parameter from the address, so that it counts only once. It returns its value, or null.
+function takeQuery(name) {
+  const url = new URL(location), value = url.searchParams.get(name)
+  url.searchParams.delete(name)
   history.replaceState(null, '', url)
+  return value
 }
 
 // address returns that of the page as it is shown. For a conversation, it says how far back that has been loaded, and
-// which messages have drafts. If keepsField is set, a field that is in use keeps its message.
-function address(keepsField) {
+// what its field answers. For the first page, it names the answers that are being written, except in the field sending.
+function address(sending) {
   const url = new URL(location), query = url.searchParams
-  if (!agent) return url
-  const oldest = document.querySelector('#thread > article'), field = document.querySelector('#talk textarea')
+  const oldest = document.querySelector('#thread > article')
   if (oldest) query.set('from', oldest.id.replace('letter-', ''))
-  for (const message of draftsFor(agent)) query.append('draft', message)
-  if (!keepsField) query.delete('re')
-  else if (field && isInUse(field)) query.set('re', messageOf(field.dataset.draft))
+  if (conversationField()) query.set('draft', conversationField().dataset.draft)
+  if (!document.getElementById('needs')) return url
+
+  const keys = new Set([...fields().filter(isInUse).map(field => field.dataset.draft), ...draftKeys()])
+  keys.delete(sending?.dataset.draft)
+  for (const key of keys) if (messageOf(key) !== '0') query.append('draft', key)
   return url
 }
 
@@ -75,7 +87,7 @@ function refresh() {
   due = true
   inTurn(async () => {
     due = false
-    show(await load(address(true)))
+    show(await load(address()))
   }, ({ cause }) => {
     const isDeleted = cause === 404 && document.getElementById('deleted') !== null
     if (isDeleted) document.getElementById('main').classList.add('deleted')
@@ -83,47 +95,71 @@ function refresh() {
   })
 }
 
-// submit sends a form without leaving the page. seen confirms the form's question. A draft is dropped only once it is stored.
-function submit(form, seen = []) {
-  const field = form.querySelector('textarea'), text = field?.value, action = form.action
-  const body = new URLSearchParams(new FormData(form))
-  body.set('once', (field && tokenOf(field)) ?? crypto.randomUUID()) // a button may be used again after an undo
-  for (const fact of seen) body.append('seen', fact)
+// submit sends the values of a form without leaving the page. A draft is dropped only once it is stored.
+function submit(form, body, moveOn = planMove(form)) {
+  const field = form.querySelector('textarea'), action = form.action, sentBefore = sentFrom(field).length
+  const setToken = () => body.set('once', (field && tokenOf(field)) ?? crypto.randomUUID()) // a button may be used again after an undo
+  let text = field?.value
+  setToken()
 
   const slow = setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
   inTurn(async () => {
-    body.set('back', address(!field))
+    const sentMeanwhile = sentFrom(field).slice(sentBefore)
+    if (sentMeanwhile && text.startsWith(sentMeanwhile)) { // only the rest is new, and it is no surprise that the message is closed
+      text = text.slice(sentMeanwhile.length)
+      if (!text.trim()) return clearTimeout(slow)
+      body.set('text', text.trimStart())
+      body.delete('open')
+      setToken()
+    }
+
+    body.set('back', address(field))
     const page = await load(action, { method: 'POST', body }).finally(() => clearTimeout(slow))
-    if (page.getElementById('question')) return ask(page.getElementById('question'), form)
-    if (field) { dropSent(field, text); setQuery('re') }
+    if (page.getElementById('question')) return ask(page.getElementById('question'), form, moveOn)
+    if (field) dropSent(field, text)
+    if (page.source.pathname !== location.pathname) return location.assign(page.source)
     form.classList.add('sent')
-    keepFocus(() => {
+    moveOn(() => {
       notices.replaceChildren(...page.getElementById('notices').children)
+      if (field && field === conversationField()) document.getElementById('scroll').scrollTo(0, 0)
       show(page)
     })
     form.classList.remove('sent')
+    releaseField(form, body.get('item'))
     expireNotice()
-    if (field) document.getElementById('scroll')?.scrollTo(0, 0)
   }, complain)
 }
 
+const valuesOf = form => new URLSearchParams(new FormData(form))
+
 // ask shows the question about a form as a notice, so that the form's draft stays in view.
-function ask(question, form) {
-  const seen = new FormData(question.querySelector('form')).getAll('seen'), confirm = question.querySelector('button')
-  complain({ message: [...question.querySelectorAll('p')].map(p => p.textContent).join(' ') })
-  const draft = form.querySelector('textarea').dataset.draft
-  confirm.onclick = () => {
-    notices.replaceChildren()
-    if (form.querySelector('textarea').dataset.draft === draft) submit(form, seen) // another tab may have sent it, and so freed the form
+function ask(question, form, moveOn) {
+  const [first, ...others] = question.querySelectorAll('p'), field = form.querySelector('textarea'), text = field?.value
+  complain({ message: first.textContent })
+  const box = notices.querySelector('b').parentElement
+  for (const paragraph of others) box.append(' ', paragraph)
+
+  for (const choice of question.querySelectorAll('form')) {
+    const button = choice.querySelector('button'), chosen = valuesOf(choice), body = field ? valuesOf(form) : chosen
+    if (field) for (const name of ['seen', 'instead']) for (const value of chosen.getAll(name)) body.append(name, value)
+    button.dataset.choice = ''
+    button.onclick = () => {
+      notices.replaceChildren()
+      if (field?.value !== text) return // another tab has changed or sent it
+      field?.focus()
+      submit(form, body, moveOn)
+    }
+    box.append(button)
   }
-  notices.querySelector('b').after(confirm)
   refresh()
 }
 
 addEventListener('submit', event => {
   if (!event.target.matches('.write, [data-stays]')) return
   event.preventDefault()
-  submit(event.target)
+  const body = valuesOf(event.target)
+  if (!event.submitter) body.delete('declines') // after a key, the server asks first
+  submit(event.target, body)
 })
 addEventListener('input', () => notices.querySelector('form') || notices.replaceChildren())
 
@@ -135,15 +171,7 @@ const clicks = {
     details.toggleAttribute('open')
     details.querySelector('textarea').focus()
   },
-  '[data-re]'(link) { // nothing is loaded here, so the next letter that is typed reaches the new field
-    const field = document.querySelector('#talk textarea')
-    if (messageOf(field.dataset.draft) !== link.dataset.re) {
-      field.form.replaceWith(document.importNode(document.getElementById(`field-${link.dataset.re}`).content, true))
-      setQuery('re', link.dataset.re)
-      restoreDrafts()
-    }
-    document.querySelector('#talk textarea').focus()
-  },
+  '[data-re]': link => pointField(link.dataset.re) || location.assign(link.href),
   '#older': link => inTurn(async () => {
     const older = (await load(link.href)).querySelectorAll('#older, #thread > article')
     steady(link.nextElementSibling, () => link.replaceWith(...older))
@@ -163,7 +191,8 @@ addEventListener('click', event => {
   clicks[selector](event.target.closest(selector))
 })
 
-setQuery('done') // so that a reload does not say it again
+takeQuery('done') // so that a reload does not say it again
+startField(takeQuery('re'))
 complete()
 expireNotice()
 if (live) {
