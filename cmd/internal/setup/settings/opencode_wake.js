@@ -102,7 +102,7 @@ export default {
 
 // In opencode 2, plugins/tundish.js calls this. There, a prompt keeps the agent and the model of its session.
 export function wakeTerminal(ctx) {
-  const { client, data, ui } = ctx
+  const { client, data, renderer, ui } = ctx
   const location = () => ctx.location ?? data.location.default()
   return wake({
     options: { cwd: location().directory, env: { ...process.env, OPENCODE_PID: String(process.pid), OPENCODE_SESSION_ID: "" } },
@@ -114,8 +114,16 @@ export function wakeTerminal(ctx) {
       const model = chosen && { providerID: chosen.providerID, id: chosen.modelID, variant: chosen.variant }
       const sessionID = (await client.session.create({ location: location(), model })).id
       await data.session.sync(sessionID)
+      const draft = renderer.currentFocusedEditor?.plainText
       ui.router.navigate({ type: "session", sessionID })
       await pause(200) // the terminal now sends its variables, by which the service tells it from an app
+
+      // The new screen has an editor of its own, in which the user may have typed on.
+      const editor = renderer.currentFocusedEditor
+      if (draft && editor && !editor.plainText.startsWith(draft)) {
+        editor.setText(draft + editor.plainText)
+        editor.gotoBufferEnd()
+      }
       return sessionID
     },
     prompt: (sessionID, text) => client.session.prompt({ sessionID, text, delivery: "steer" }),
