@@ -6,12 +6,21 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // surveyCache holds the last survey of the whole outbox.
 type surveyCache struct {
 	mu   sync.Mutex // also held while reading, so that concurrent callers share the result
 	last *prompts.Survey
+	list promptList
+}
+
+// promptList holds all prompts of a small outbox, without their texts.
+type promptList struct {
+	entries     []outbox.Entry
+	fingerprint string // of the outbox when they were read; empty if they were not
 }
 
 // RecentSurvey sums up the whole outbox. If that is large, the result may be that of an earlier call, so
@@ -22,11 +31,65 @@ func (s *Service) RecentSurvey(ctx context.Context) (*prompts.Survey, error) {
 	if last := s.surveys.last; last != nil && last.IsReusable(s.options.Now()) {
 		return last, nil
 	}
-	survey, err := s.OutboxView().Survey(ctx, "")
+
+	survey, err := s.surveys.read(ctx, s.OutboxView())
 	if err == nil {
 		s.surveys.last = survey
 	}
 	return survey, err
+}
+
+// read makes a new survey. For a screen that refreshes itself, it reads the prompts of a small outbox only if they have
+// changed. It judges them anew in any case, because time and leases matter too.
+func (c *surveyCache) read(ctx context.Context, v OutboxView) (survey *prompts.Survey, err error) {
+	if c.last == nil || c.last.Total >= fingerprintedPrompts {
+		c.list = promptList{}
+		return v.Survey(ctx, "")
+	}
+
+	err = v.Store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
+		if err := c.list.refresh(r); err != nil {
+			return err
+		}
+		if c.list.fingerprint == "" {
+			survey, err = v.readSurvey(r, storage.EntryQuery{HeadsOnly: true}, nil)
+			return err
+		}
+
+		facts, err := v.readFacts(r)
+		if err != nil {
+			return err
+		}
+		survey = prompts.NewSurvey(facts)
+		for _, e := range c.list.entries {
+			survey.Add(e)
+		}
+		return nil
+	})
+	return survey, err
+}
+
+// refresh brings the list up to date. It leaves it without a fingerprint if the store has none, or the outbox has
+// outgrown it.
+func (l *promptList) refresh(r storage.OutboxReader) error {
+	ours, ok := r.(storage.PromptReader)
+	if !ok {
+		return nil
+	}
+	fingerprint, err := ours.Fingerprint(fingerprintedPrompts)
+	if err != nil || fingerprint == l.fingerprint {
+		return err
+	}
+
+	*l = promptList{}
+	entries, err := r.Entries(storage.EntryQuery{HeadsOnly: true, Limit: fingerprintedPrompts})
+	if err != nil {
+		return err
+	}
+	if len(entries) < fingerprintedPrompts {
+		*l = promptList{entries, fingerprint}
+	}
+	return nil
 }
 
 // ForgetSurvey makes the next RecentSurvey read the outbox. Call it after changing prompts.

@@ -41,7 +41,8 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 		case l.To == name && l.Re != 0 && l.At < endedAt && isUser(l.From): // no hook sees what send --wait prints
 			one.RepliedAt = time.Unix(l.At, 0).UnixMicro()
 		case l.To == name:
-			one.IsAnswered = one.IsAnswered || l.Unread && l.At >= endedAt && s.Sessions.Turns.IsUsers(l.Message, l.At)
+			followsStop := l.At > endedAt || l.At == endedAt && l.Unread // mail that was read in that second may have begun the turn
+			one.IsAnswered = one.IsAnswered || followsStop && s.Sessions.Turns.IsUsers(l.Message, l.At)
 		case l.From != name:
 		case l.To == reader:
 			one.CalledUntil = max(one.CalledUntil, recent.calledUntil(ctx, s.Inbox, l, one.Now))

@@ -66,3 +66,20 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 		t.Errorf("the page still has the stop:\n%s", page)
 	}
 }
+
+// Rules: SEE-8.7
+func TestAnsweredStopStaysAwayAfterAPlainPull(t *testing.T) {
+	const entry = "alpha in app has waited"
+	r := newRig(t)
+	r.rest("alpha", "/src/app", "Shall I go on?")
+	r.clock.at.Add(5)
+	r.post("send", "to", "alpha", "text", "Yes.")
+	r.pull("mail:alpha", "alpha")
+	lacks(t, r.get("/"), entry)
+
+	r.post("send", "to", "alpha", "text", "Say hello.")
+	r.pull("mail:alpha", "alpha")
+	r.clock.at.Add(-1) // rest adds a second, so this turn ends in the second of its mail
+	r.rest("alpha", "/src/app", "Hello.")
+	inOrder(t, r.get("/"), entry)
+}
