@@ -16,6 +16,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
@@ -113,7 +114,7 @@ func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
 			current := callOf(call.Extra)
-			current.conversation, _ = call.Params.Meta["threadId"].(string) // the host's id for the conversation, if it sends one
+			current.conversation = host.ConversationOfToolCall(call.Params.Meta)
 			defer reportProgress(ctx, call)()
 			select {
 			case <-current.previousYielded:
