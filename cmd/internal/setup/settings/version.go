@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -66,7 +67,10 @@ func (s Settings) RefuseVersion(ctx context.Context) error {
 	if len(found) == 0 {
 		return nil
 	}
-	return &domain.Error{Code: domain.IO, Text: found[0].What + "; init writes nothing for it", Remedy: found[0].Remedy + ", and try again"}
+
+	program, _ := exec.LookPath(s.Start) // it has just run
+	remedy := found[0].Remedy + ", or remove " + program + " if you use a newer copy"
+	return &domain.Error{Code: domain.IO, Text: found[0].What + "; init writes nothing for it", Remedy: remedy}
 }
 
 // installedVersion returns the version that the host's program prints, such as 1.2.3, or "".
@@ -84,7 +88,19 @@ func (s Settings) installedVersion(ctx context.Context) string {
 	if err != nil {
 		return "" // a number in an error message may be the version of something else
 	}
-	return regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(string(printed))
+	return versionIn(string(printed), s.Title)
+}
+
+// versionIn returns the version in a host's output, or "". It prefers a line with the host's title, because a wrapper
+// may print its own version first.
+func versionIn(printed, title string) string {
+	pattern := regexp.MustCompile(`\d+\.\d+\.\d+`)
+	for line := range strings.Lines(printed) {
+		if version := pattern.FindString(line); version != "" && strings.Contains(line, title) {
+			return version
+		}
+	}
+	return pattern.FindString(printed)
 }
 
 // check returns a finding if a version is outside the range. It accepts "", and 0.0.0, which
