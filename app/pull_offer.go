@@ -75,11 +75,12 @@ func (in *Inbox) newOfferingRun(p Pull) (*pullRun, error) {
 }
 
 // planOffer sets p.offer to the largest plan that leaves room for the recipient's overhead, or else to the smallest.
-// It reads each window and each item at most once.
+// Each plan has windows of its own size, because a longer window would count further skipped items. Expressions run
+// only for a subscription's first window.
 func (p *pullRun) planOffer(ctx context.Context, r txn.Reader, bound []inbox.BoundSubscription, evaluate bool) error {
-	budget, windows := inbox.Budget{MaxBytes: p.pull.MaxBytes}, map[string]inbox.Window{}
+	budget, evaluated := inbox.Budget{MaxBytes: p.pull.MaxBytes}, map[string]bool{}
 	for {
-		plan, err := p.planWithin(ctx, r, bound, budget, windows, evaluate)
+		plan, err := p.planWithin(ctx, r, bound, budget, evaluated, evaluate)
 		if err != nil {
 			return err
 		}
@@ -100,6 +101,7 @@ func (p *pullRun) planOffer(ctx context.Context, r txn.Reader, bound []inbox.Bou
 		if budget, hasShrunk = budget.Shrink(plan, p.recipient.Excess(p.offer)); !hasShrunk {
 			return nil
 		}
+		p.skipped = slices.DeleteFunc(p.skipped, func(s Skip) bool { return !budget.Covers(s.Subscription) })
 	}
 }
 

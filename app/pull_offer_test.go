@@ -186,6 +186,60 @@ func TestSmallestOfferIsDeliveredEvenIfItDoesNotFit(t *testing.T) {
 	h.wantEqual(output, "[3]")
 }
 
+// Rules: PULL-17.2
+func TestSmallerOfferCountsOnlyWhatAPullOfItsSizeWould(t *testing.T) {
+	scenes := map[string]func(h *house){
+		"errors among the latest items": func(h *house) {
+			for range 20 {
+				h.publish("q", "1")
+				h.publish("q", `{"text":"`+strings.Repeat("x", 200)+`"}`)
+			}
+			h.subscribe("s", "w", rules("select=latest limit=20 filter=.payload.text"))
+		},
+		"an expired job behind many retries": func(h *house) {
+			h.fill("q", 100)
+			h.expire("101", 1)
+			h.subscribe("s", "w", rules("share=one consume=on_ack"))
+			h.pullAs(app.Pull{Subscription: "s", Subscriber: "w", MaxBytes: 9000})
+			h.at(h.clock.now.Load() + 2*inbox.DefaultLease)
+		},
+	}
+	for name, prepare := range scenes {
+		t.Run(name, func(t *testing.T) {
+			h := newHouse(t)
+			prepare(h)
+			want, err := h.Preview(t.Context(), app.Pull{Due: true, Subscriber: "w", MaxBytes: inbox.MinMaxBytes})
+			h.must(err)
+
+			handover, err := h.PullFor(t.Context(), &neverFits{}, app.Pull{Due: true, Subscriber: "w", MaxBytes: 9000}, io.Discard)
+
+			h.must(err)
+			h.wantEqual(string(handover.Offer.Plan.Output()), string(want.Plan.Output()))
+		})
+	}
+}
+
+// neverFits has so much overhead that it gets the smallest offer.
+type neverFits struct{ recipient }
+
+func (*neverFits) Excess(app.Offer) int { return 9000 }
+
+// Rules: PULL-17.2
+func TestOfferOfOneSubscriptionReportsNoOtherAsSkipped(t *testing.T) {
+	h := newHouse(t)
+	h.fill("q", 2)
+	for _, name := range []string{"a", "b", "broken"} {
+		h.subscribe(name, "w", rules(""))
+	}
+	h.must(h.place.Break("broken", "a newer version"))
+
+	handover, _ := h.pullFor(&recipient{maxItems: 2}, 3000)
+	h.wantEqual(len(handover.Skipped), 0)
+
+	handover, _ = h.pullFor(&recipient{maxItems: 2}, 3000)
+	h.wantEqual(len(handover.Skipped), 1)
+}
+
 // Rules: PULL-17.3
 func TestPreviewReturnsWholeItemsWithoutTheWriteLock(t *testing.T) {
 	h := newHouse(t)

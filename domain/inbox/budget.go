@@ -3,8 +3,8 @@ package inbox
 // Budget is the room that a [Planner] may fill.
 //
 // A hook puts text of its own around a plan's output, such as the commands that ack the items. The size of that
-// overhead depends on the plan. So a plan that turns out too long is made again from the same windows, with a
-// smaller budget (HOOK-8.2).
+// overhead depends on the plan. So a plan that turns out too long is made again with a smaller
+// budget (HOOK-8.2).
 type Budget struct {
 	MaxBytes int
 	Only     string // the one subscription that may have output; empty for all
