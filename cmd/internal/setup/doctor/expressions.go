@@ -10,7 +10,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -71,15 +70,12 @@ const waitingMailBytes = 4 << 20
 // checkWaitingMail reports a filter or template that fails on unread items, before a pull has passed them
 // (PULL-15.15). change says how to change the rules.
 func (d *diagnosis) checkWaitingMail(ctx context.Context, in *app.Internal, b app.BindingStatus, change string) {
-	var next inbox.Batch
-	peek := app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: waitingMailBytes, Form: func(plan inbox.Plan) ([]byte, error) {
-		next = plan.Batches[0]
-		return nil, nil
-	}}
-	if _, err := in.Peek(ctx, peek, io.Discard); err != nil { // the smaller pull has shown what a hook would meet
+	waiting, err := in.Preview(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: waitingMailBytes})
+	if err != nil || len(waiting.Plan.Batches) == 0 { // the smaller pull has shown what a hook would meet
 		return
 	}
 
+	next := waiting.Plan.Batches[0]
 	if failed := next.Status.Counts.Errors - b.Counts.Errors; failed > 0 {
 		cause := domain.Escape(cmp.Or(next.Binding.LastError, next.Subscription.LastError))
 		d.bad("expressions", fmt.Sprintf("the filter of %s fails on %s that %s has not read, which a pull would skip: %s",
