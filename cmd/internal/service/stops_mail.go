@@ -41,8 +41,7 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 		case l.To == name && l.Re != 0 && l.At < endedAt && isUser(l.From): // no hook sees what send --wait prints
 			one.RepliedAt = time.Unix(l.At, 0).UnixMicro()
 		case l.To == name:
-			followsStop := l.At > endedAt || l.At == endedAt && l.Unread // mail that was read in that second may have begun the turn
-			one.IsAnswered = one.IsAnswered || followsStop && s.Sessions.Turns.IsUsers(l.Message, l.At)
+			one.IsAnswered = one.IsAnswered || s.answersStop(l, time.UnixMicro(one.EndedAt))
 		case l.From != name:
 		case l.To == reader:
 			one.CalledUntil = max(one.CalledUntil, recent.calledUntil(ctx, s.Inbox, l, one.Now))
@@ -52,6 +51,18 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 		}
 	}
 	return nil
+}
+
+// answersStop reports whether the user wrote a message after a turn had ended. Mail that was read may have begun that
+// turn, so it is judged by this machine's clock: a database server that is ahead must not hide a stop.
+func (s *Service) answersStop(l app.Letter, endedAt time.Time) bool {
+	if !s.Sessions.Turns.IsUsers(l.Message, l.At) {
+		return false
+	}
+	if l.Unread {
+		return l.At >= endedAt.Unix()
+	}
+	return s.Sessions.Turns.WasSentAfter(l.Message, l.At, endedAt)
 }
 
 // questionOf describes an unanswered message to another agent.

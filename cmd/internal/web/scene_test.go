@@ -33,7 +33,13 @@ func (r *rig) save(record *session.Record) *session.Record {
 // rest lets an agent in a folder end its task with some words, which gives it an entry under "Needs you".
 func (r *rig) rest(name, folder, words string) {
 	r.Helper()
-	endedAt := time.Unix(r.clock.at.Add(1), 0).UnixMicro()
+	r.restSince(time.Unix(r.clock.at.Add(1), 0), name, folder, words)
+}
+
+// restSince is rest for a turn that ended at a given time.
+func (r *rig) restSince(end time.Time, name, folder, words string) {
+	r.Helper()
+	endedAt := end.UnixMicro()
 	record := r.save(&session.Record{Name: name, Folder: folder, WorkedAt: endedAt})
 	r.page.Sessions.Records.SetLastWords(record, rules.LastWords{Text: words})
 	r.page.Sessions.Records.SetTask(record, stops.Task{GivenAt: endedAt - time.Hour.Microseconds(), EndedAt: endedAt, SaidAt: endedAt})

@@ -67,19 +67,25 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 	}
 }
 
+// Hooks record the end of a turn by this machine's clock, while messages carry the time of the database server.
 // Rules: SEE-8.7
-func TestAnsweredStopStaysAwayAfterAPlainPull(t *testing.T) {
+func TestReadMailEndsOnlyTheStopBeforeIt(t *testing.T) {
 	const entry = "alpha in app has waited"
-	r := newRig(t)
-	r.rest("alpha", "/src/app", "Shall I go on?")
-	r.clock.at.Add(5)
-	r.post("send", "to", "alpha", "text", "Yes.")
-	r.pull("mail:alpha", "alpha")
-	lacks(t, r.get("/"), entry)
+	for _, serverLead := range []time.Duration{0, 5 * time.Minute, -30 * time.Second} {
+		t.Run(serverLead.String(), func(t *testing.T) {
+			r := newRig(t)
+			r.restSince(time.Now().Add(-10*time.Second), "alpha", "/src/app", "Shall I go on?")
+			r.clock.at.Store(time.Now().Add(serverLead).Unix())
+			r.post("send", "to", "alpha", "text", "Yes.")
+			r.pull("mail:alpha", "alpha")
+			lacks(t, r.get("/"), entry)
 
-	r.post("send", "to", "alpha", "text", "Say hello.")
-	r.pull("mail:alpha", "alpha")
-	r.clock.at.Add(-1) // rest adds a second, so this turn ends in the second of its mail
-	r.rest("alpha", "/src/app", "Hello.")
-	inOrder(t, r.get("/"), entry)
+			r.restSince(time.Now(), "alpha", "/src/app", "Shall I push it?")
+			inOrder(t, r.get("/"), entry)
+
+			r.clock.at.Add(60)
+			r.post("send", "to", "beta", "text", "Yes.")
+			inOrder(t, r.get("/"), entry)
+		})
+	}
 }

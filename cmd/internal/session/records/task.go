@@ -59,6 +59,19 @@ func (r *Store) IsUsers(message inbox.Message, sentAt int64) bool {
 	return time.Unix(sentAt, 0).Sub(time.Unix(markedAt, 0)).Abs() <= sendingTime
 }
 
+// EarliestSendTime converts the Unix second at which the inbox stored one of the user's messages to this machine's
+// clock, and rounds it down. A mark's file has the same moment by both clocks: in its text, and as its own time. The
+// result is zero if the message has no mark.
+func (r *Store) EarliestSendTime(message inbox.Message, sentAt int64) time.Time {
+	path := r.path(fromUserFolder, hash(message.Text))
+	info, err := os.Stat(path)
+	if err != nil {
+		return time.Time{}
+	}
+	markedAt := number(readText(path))
+	return info.ModTime().Add(time.Duration(sentAt-markedAt-1) * time.Second)
+}
+
 // overwrite writes the beginning of a file, which it creates if necessary. It does not truncate the file,
 // because some file systems would then flush it.
 func overwrite(path string, text []byte) {

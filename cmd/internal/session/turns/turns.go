@@ -205,6 +205,12 @@ func (t Tracker) IsUsers(message inbox.Message, sentAt int64) bool {
 	return t.sessions.Records.IsUsers(message, sentAt)
 }
 
+// WasSentAfter reports whether one of the user's messages, which was stored at a Unix second of the inbox's clock,
+// certainly followed a moment on this machine's clock.
+func (t Tracker) WasSentAfter(message inbox.Message, sentAt int64, moment time.Time) bool {
+	return t.sessions.Records.EarliestSendTime(message, sentAt).After(moment)
+}
+
 // Observed is an open session with the facts about its stop that its own files have.
 type Observed struct {
 	Session *rules.Session
