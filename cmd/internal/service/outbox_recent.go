@@ -21,7 +21,12 @@ type surveyCache struct {
 type promptList struct {
 	entries     []outbox.Entry
 	fingerprint string // of the outbox when they were read; empty if they were not
+	readAt      time.Time
 }
+
+// maxListAge limits how long a promptList is trusted, because a failover or a restore can change prompts without
+// changing the fingerprint.
+const maxListAge = 10 * time.Second
 
 // RecentSurvey sums up the whole outbox. If that is large, the result may be that of an earlier call, so
 // that status --watch and the page do not read all prompts at each refresh (OUT-22.11).
@@ -48,7 +53,7 @@ func (c *surveyCache) read(ctx context.Context, v OutboxView) (survey *prompts.S
 	}
 
 	err = v.Store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
-		if err := c.list.refresh(r); err != nil {
+		if err := c.list.refresh(r, v.Now()); err != nil {
 			return err
 		}
 		if c.list.fingerprint == "" {
@@ -71,14 +76,17 @@ func (c *surveyCache) read(ctx context.Context, v OutboxView) (survey *prompts.S
 
 // refresh brings the list up to date. It leaves it without a fingerprint if the store has none, or the outbox has
 // outgrown it.
-func (l *promptList) refresh(r storage.OutboxReader) error {
+func (l *promptList) refresh(r storage.OutboxReader, now time.Time) error {
 	ours, ok := r.(storage.PromptReader)
 	if !ok {
 		return nil
 	}
 	fingerprint, err := ours.Fingerprint(fingerprintedPrompts)
-	if err != nil || fingerprint == l.fingerprint {
+	if err != nil {
 		return err
+	}
+	if fingerprint == l.fingerprint && now.Sub(l.readAt).Abs() < maxListAge {
+		return nil
 	}
 
 	*l = promptList{}
@@ -87,7 +95,7 @@ func (l *promptList) refresh(r storage.OutboxReader) error {
 		return err
 	}
 	if len(entries) < fingerprintedPrompts {
-		*l = promptList{entries, fingerprint}
+		*l = promptList{entries, fingerprint, now}
 	}
 	return nil
 }

@@ -55,8 +55,11 @@ func (s *server) readRunningJob(ctx context.Context, f form) (job, error) {
 }
 
 // nameJob returns the subject of a sentence about a job.
-func nameJob(item inbox.Item) string {
-	return fmt.Sprintf("Job %d of %s, “%s”,", item.ID, item.Queue, humanize.OneLine(service.ItemSummary(item), maxQuotedBytes))
+func nameJob(item inbox.Item) string { return nameItem("Job", item) }
+
+// nameItem is nameJob with another noun.
+func nameItem(noun string, item inbox.Item) string {
+	return fmt.Sprintf("%s %d of %s, “%s”,", noun, item.ID, item.Queue, humanize.OneLine(service.ItemSummary(item), maxQuotedBytes))
 }
 
 // stopQuestion returns the question before a running job is taken from its holder (WEB-3.11).
@@ -139,11 +142,23 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 	if err != nil {
 		return notice{}, err
 	}
+	if !isKnownJob(jobs[0]) {
+		return noticef("%s was deleted.", nameItem("Item", jobs[0].Item)), nil
+	}
 	return noticef("%s was cancelled.", nameJob(jobs[0].Item)).with(service.CancelNotes(jobs[0])...), nil
+}
+
+// isKnownJob reports whether an item that can be cancelled is certainly a job (JOB-7.5).
+func isKnownJob(target jobs.Target) bool {
+	_, isTask := service.TaskTitle(target.Item)
+	return isTask || len(target.Subscriptions) > 0
 }
 
 func cancelQuestion(target jobs.Target) question {
 	q := question{Text: nameJob(target.Item) + " will be deleted for good.", Yes: "Cancel the job"}
+	if !isKnownJob(target) {
+		q = question{Text: nameItem("Item", target.Item) + " will be deleted for good.", Yes: "Delete the item"}
+	}
 	target.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
 	for _, note := range append(target.Doubts(), service.CancelNotes(target)...) {
 		q.Warnings = append(q.Warnings, "Note that "+note+".")

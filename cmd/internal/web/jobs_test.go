@@ -76,7 +76,7 @@ func TestButtonCancelsAJobBeforeItsQueueHasASubscription(t *testing.T) {
 	if !strings.Contains(r.get("/item?id=1"), "/do/cancel") {
 		t.Error("there is no button")
 	}
-	inOrder(t, r.click(r.press("cancel", "item", "1"), "Cancel the job"), "was cancelled.")
+	inOrder(t, r.click(r.press("cancel", "item", "1"), "Delete the item"), "was deleted.")
 }
 
 // Rules: ASK-3.4

@@ -23,27 +23,35 @@ import (
 // countingStore counts the prompts that surveys read.
 type countingStore struct {
 	storage.Store
-	heads atomic.Int64
+	heads               atomic.Int64
+	hasFixedFingerprint atomic.Bool
 }
 
 type countingReader struct {
 	storage.OutboxReader
 	storage.PromptReader
-	heads *atomic.Int64
+	store *countingStore
 }
 
 func (s *countingStore) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
 	return s.Store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
-		return fn(countingReader{r, r.(storage.PromptReader), &s.heads})
+		return fn(countingReader{r, r.(storage.PromptReader), s})
 	})
 }
 
 func (r countingReader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 	entries, err := r.OutboxReader.Entries(query)
 	if query.HeadsOnly {
-		r.heads.Add(int64(len(entries)))
+		r.store.heads.Add(int64(len(entries)))
 	}
 	return entries, err
+}
+
+func (r countingReader) Fingerprint(limit int) (string, error) {
+	if r.store.hasFixedFingerprint.Load() {
+		return "fixed", nil
+	}
+	return r.PromptReader.Fingerprint(limit)
 }
 
 // newSQLiteRig is a rig whose page and outbox are on SQLite, which remembers deliveries and has fingerprints.
@@ -121,7 +129,9 @@ func TestPauseEndsWithItsRunner(t *testing.T) {
 func TestItemWithoutASubscriptionIsNotCalledAJob(t *testing.T) {
 	r := newRig(t)
 	r.publish("news", "", "1")
-	inOrder(t, r.get("/item?id=1"), "Delete this item")
+	question := r.click(r.get("/item?id=1"), "Delete this item")
+	inOrder(t, question, "Item 1 of news", "will be deleted for good")
+	inOrder(t, r.click(question, "Delete the item"), "Item 1 of news", "was deleted.")
 }
 
 // Rules: WEB-1.7
