@@ -136,10 +136,11 @@ func localURL(back string) *url.URL {
 	return &url.URL{Path: u.Path, RawQuery: u.RawQuery}
 }
 
-// outcome is what a form has led to: either a notice or a question.
+// outcome is what a form has led to: either a notice or a question. That of a draft is the text that was sent.
 type outcome struct {
 	notice   notice
 	question *question
+	sentText string
 }
 
 // maxOutcomes is how many forms the server remembers. For messages, the database's deduplication also
@@ -149,7 +150,7 @@ const maxOutcomes = 1000
 // outcomes remembers the outcomes of the latest forms. It is safe for concurrent use.
 type outcomes struct {
 	mu     sync.Mutex
-	byForm map[string]outcome // by the form's id
+	byForm map[string]outcome // by the id of the form or draft
 	order  []string           // the keys of byForm, the oldest first
 }
 

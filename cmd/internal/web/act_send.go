@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
@@ -32,7 +33,41 @@ func (s *server) sendText(ctx context.Context, f form) (notice, error) {
 	if err != nil {
 		return notice{}, err
 	}
-	if err := s.confirmDestination(ctx, f, to); err != nil {
+
+	// A browser that never learned of a send keeps its draft, and the user may add to that (WEB-3.2).
+	draft := strings.Join([]string{"draft", f.Get("once"), f.Get("to"), f.Get("item")}, "\n")
+	rest, isExtended := cutSentText(text, s.outcomes.get(draft).sentText)
+	if rest == "" {
+		return notice{Text: "Your message was sent to " + to.agent + ".", IsRepeat: true}, nil
+	}
+	to.expectsOpen = to.expectsOpen && !isExtended // its beginning has closed the message
+	n, err := s.sendTo(ctx, f, to, rest)
+	if err != nil {
+		return notice{}, err
+	}
+
+	s.outcomes.put(draft, outcome{sentText: text})
+	if isExtended {
+		n = n.with("its beginning had already arrived, so only the rest was sent")
+	}
+	return n, nil
+}
+
+// cutSentText returns what follows sent in a text. It returns the whole text unless that begins with the words of sent.
+func cutSentText(text, sent string) (rest string, found bool) {
+	sent = strings.TrimRightFunc(sent, unicode.IsSpace)
+	after, hasPrefix := strings.CutPrefix(text, sent)
+	rest = strings.TrimLeftFunc(after, unicode.IsSpace)
+	splitsWord := after != "" && rest == after
+	if sent == "" || !hasPrefix || splitsWord {
+		return text, false
+	}
+	return rest, true
+}
+
+// sendTo sends a text, unless the user must confirm its destination first.
+func (s *server) sendTo(ctx context.Context, f form, to destination, text string) (notice, error) {
+	if err := s.confirmDestination(ctx, f, to, text); err != nil {
 		return notice{}, err
 	}
 
@@ -78,7 +113,7 @@ func (s *server) readDestination(ctx context.Context, f form) (to destination, e
 
 // confirmDestination returns a question if the text would answer a message that is no longer open (WEB-11.3), or would
 // leave its recipient waiting for an answer from the person (WEB-9.7).
-func (s *server) confirmDestination(ctx context.Context, f form, to destination) error {
+func (s *server) confirmDestination(ctx context.Context, f form, to destination, text string) error {
 	blocking, err := s.BlockingQuestions(ctx)
 	if err != nil {
 		return err
@@ -88,7 +123,7 @@ func (s *server) confirmDestination(ctx context.Context, f form, to destination)
 		return nil
 	}
 
-	q := question{Yes: "Send it anyway"}
+	q := question{Quote: text, Yes: "Send it anyway"}
 	switch {
 	case to.isRemoved():
 		q.Text = fmt.Sprintf("Nothing was sent, because #%d was taken back or deleted.", to.re)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/tundish-go/tundish/internal/test/short"
 )
@@ -149,7 +150,7 @@ func TestAnythingButAnAnswerToAWaitingAgentAsksFirst(t *testing.T) {
 	question := r.press("send", "to", "fixer", "text", "yes")
 	r.question("fixer", "ann", "May I force-push main?")
 	question = r.click(question, "Send it as a new message")
-	inOrder(t, question, "Nothing was done", "reformat", "force-push", "the answer to #4", "the answer to #5", "as a new message")
+	inOrder(t, question, "Nothing was done", ">yes</pre>", "reformat", "force-push", "the answer to #4", "the answer to #5", "as a new message")
 
 	r.reply(4, "from a terminal")
 	question = r.click(question, "Send it as the answer to #4")
@@ -229,4 +230,88 @@ func TestAnswerToARemovedMessageCanBeSentFromItsPage(t *testing.T) {
 	b.SeeNotice("Your message was sent to fixer.")
 	b.Until("location.pathname === '/'")
 	r.wantMail("fixer", "0:No")
+}
+
+// Rules: WEB-9.2, WEB-11.1
+func TestFieldKeepsAQuestionThatTheUserHasSetOutToAnswer(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	b := r.openSteered("/agent?name=fixer")
+
+	for _, enterField := range []func(){
+		func() { b.Shortcut("a") },
+		func() { run(b, chromedp.Click("#talk > .write textarea")) },
+		func() { run(b, chromedp.Focus("#talk > .write [data-re]")); run(b, chromedp.KeyEvent(kb.Tab)) },
+	} {
+		first := b.asks("May I reformat the README?")
+		b.passTime(2 * time.Second)
+		enterField()
+		r.reply(first, "from a terminal")
+		second := b.asks("May I force-push main?")
+		b.passTime(time.Minute)
+		b.wantTarget(first)
+
+		r.reply(second, "no")
+		b.visit("/agent?name=fixer")
+		b.holdUpdates()
+	}
+}
+
+// Rules: WEB-9.7
+func TestDoubleClickDoesNotAnswerTheNextQuestionOfThePage(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	r.question("fixer", "ann", "May I reformat the README?")
+	r.question("fixer", "ann", "May I force-push main?")
+	b := r.openSteered("/agent?name=fixer")
+	b.answer("yes")
+
+	r.reply(1, "from a terminal")
+	b.await(func() { b.ClickOn("Send it as the answer to #1") })
+	b.Script("document.querySelector('[data-choice]').dispatchEvent(new MouseEvent('click', {bubbles: true, detail: 2}))")
+	b.showChanges() // it waits for all earlier requests
+	r.wantMail("fixer", "1:from a terminal")
+	b.wantNotice("Send it as the answer to #2")
+}
+
+// Rules: WEB-3.2
+func TestEachSentenceArrivesOnceAfterALostConnection(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	b := r.openSteered("/agent?name=fixer")
+	sendTwice := func(failure, first, second string) {
+		t.Helper()
+		b.Script("window.working = fetch; fetch = " + failure + "; 0")
+		b.Write(first)
+		b.SendField()
+		b.See("#notices", "does not answer")
+		b.Script("fetch = working; 0")
+		b.Write(second)
+		b.SendField()
+		b.See("#notices", "was sent")
+		b.drafts("")
+	}
+
+	b.Shortcut("a")
+	sendTwice("(to, options) => working(to, options).then(() => Promise.reject())", "Merge it.", " Then tag it.")
+	r.wantMail("fixer", "0:Merge it.,0:Then tag it.")
+	sendTwice("() => Promise.reject()", "Deploy it,", " but not today.")
+	r.wantMail("fixer", "0:Merge it.,0:Then tag it.,0:Deploy it, but not today.")
+}
+
+// Rules: WEB-3.2
+func TestOnlyAnExtendedDraftLosesItsBeginning(t *testing.T) {
+	r := newRig(t)
+	send := func(draft, to, text string) string { return r.press("send", "once", draft, "to", to, "text", text) }
+
+	send("first", "fixer", "No")
+	send("first", "fixer", "Now test it.")
+	inOrder(t, send("first", "fixer", "Now test it.\nThen push."), "only the rest")
+	inOrder(t, send("first", "fixer", "Now test it.\nThen push. "), "was not repeated")
+	send("second", "fixer", "Now test it.\nThen push. Thanks.")
+	r.wantMail("fixer", "0:No,0:Now test it.,0:Then push.,0:Now test it.\nThen push. Thanks.")
+
+	send("third", "docs", "Stop.")
+	send("third", "release", "Stop. Now.")
+	r.wantMail("release", "0:Stop. Now.")
 }

@@ -83,9 +83,12 @@ export function followQuestion() {
   }, readingTime)
 }
 
-addEventListener('input', event => {
-  if (event.target !== conversationField()) return
+// holdField keeps the question that a field shows, once the person enters that field to answer it, or types in it.
+export function holdField(field) {
+  if (!field || field !== conversationField()) return
   isPointed ||= target() !== '0'
   followQuestion()
-})
+}
+
+for (const type of ['input', 'click', 'keyup']) addEventListener(type, event => holdField(event.target))
 for (const type of ['scroll', 'resize', 'visibilitychange']) addEventListener(type, followQuestion, { capture: true })

@@ -1,6 +1,6 @@
 // The keys that ? lists. A key acts on no row but the selected one.
 import { fields } from './drafts.js'
-import { agent, pointField } from './field.js'
+import { agent, holdField, pointField } from './field.js'
 import { select, selected, step } from './rows.js'
 
 const keys = {
@@ -14,6 +14,7 @@ const keys = {
     const field = row ? fieldOf(row) : document.querySelector('#talk > .write textarea, #payload > .write textarea')
     field?.closest('details')?.setAttribute('open', '')
     field?.focus()
+    holdField(field)
   },
   d: () => selected()?.querySelector('[data-stays]:is([action="/do/ack"], [action="/do/aside"])')?.requestSubmit(),
   u: () => document.querySelector('.notice form')?.requestSubmit(),

@@ -143,7 +143,8 @@ function ask(question, form, moveOn) {
     const button = choice.querySelector('button'), chosen = valuesOf(choice), body = field ? valuesOf(form) : chosen
     if (field) for (const name of ['seen', 'instead']) for (const value of chosen.getAll(name)) body.append(name, value)
     button.dataset.choice = ''
-    button.onclick = () => {
+    button.onclick = ({ detail }) => {
+      if (detail > 1) return // the first click was meant for an earlier question
       notices.replaceChildren()
       if (field?.value !== text) return // another tab has changed or sent it
       field?.focus()
