@@ -27,7 +27,9 @@ const sessions = { main: {}, child: { parentID: "main" }, elsewhere: { location:
 const clientsVariables = { PATH: process.env.PATH, TUNDISH_AS: "ann" }
 const startShell = (command, sessionID) => {
   const env = { ...(client === "app" || sessionID === "child" ? process.env : clientsVariables) }
+  if (client === "wrapped") command = "sandbox " + command.replaceAll(" ", "\\ ") // by another plugin
   hooks["create.before"]({ command, env })
+  if (command.includes("tundish")) appendFileSync("log", "the plugin has started a shell\n")
   return { ...Object.assign(env, { OPENCODE_SESSION_ID: sessionID }) }
 }
 
@@ -48,7 +50,7 @@ await plugin.setup({
 })
 await terminal.setup({
   data: { on: (_, handler) => bus.on("question", handler), session: { root: (id) => sessions[id]?.parentID ?? id } },
-  ui: { router: { current: () => ({ type: "session", sessionID: client === "run" ? "other" : "child" }) } },
+  ui: { router: { current: () => ({ type: "session", sessionID: ["run", "wrapped"].includes(client) ? "other" : "child" }) } },
   client: { rpc: () => ({ answer: (answer) => methods.answer({ ...answer, pid, role: "bob" }) }) },
 })
 
@@ -93,6 +95,7 @@ func TestThePluginOfOpencode2TellsItsClientsApart(t *testing.T) {
 		{"terminal", "prompt child,shell child", "subagent's chat.message terminal bob|shell terminal"},
 		{"closed", "completed,succeeded", ""},
 		{"run", "prompt,succeeded", "chat.message service ann run|mail for main|session.idle service ann run|SessionEnd service ann run"},
+		{"wrapped", "prompt", "chat.message service ann run|mail for main"},
 		{"app", "succeeded", "session.idle service|mail for main, continues"},
 	} {
 		folder := t.TempDir()

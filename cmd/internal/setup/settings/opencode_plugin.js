@@ -150,7 +150,7 @@ async function server({ client, directory }) {
 const terminals = {
   id,
   events: { question: { schema: { type: "object" } } },
-  methods: { answer: { input: { type: "object" } } },
+  methods: { answer: { input: { type: "object" }, output: { type: "boolean" } } },
 }
 const answerTimeout = 2000 // milliseconds
 
@@ -190,14 +190,14 @@ async function watchClients(ctx) {
   const isService = process.argv.includes("--service")
   const isPrivate = process.argv.includes("--stdio") // its parent is its only client
   const clients = new Map() // by the id of the session
-  const probes = new Map() // by the command
+  const probes = new Map() // by their names
 
   // The service has the role of whichever client has started it.
   if (isService) delete process.env.TUNDISH_AS
   process.env.TUNDISH_OPENCODE_SERVER = "1" // marks the variables that come from no client
 
   const answers = new EventEmitter()
-  const { events } = await ctx.rpc.register(terminals, { answer: async (answer) => void answers.emit(answer.sessionID, answer) })
+  const { events } = await ctx.rpc.register(terminals, { answer: async (answer) => answers.emit(answer.sessionID, answer) })
   const terminalOf = async (sessionID) => {
     const answered = once(answers, sessionID, { signal: AbortSignal.timeout(answerTimeout) }).catch(() => [])
     await events.emit("question", { sessionID })
@@ -206,27 +206,29 @@ async function watchClients(ctx) {
 
   // A client sends its variables to the service, which shows them to plugins only when it is about to start a shell.
   // So variablesOf asks for a shell, and the hook below cancels it before anything has started.
-  const probeCommand = "exit # tundish reads the variables of "
+  // Another plugin may wrap or quote the command first, so the hook looks for a name anywhere in it.
+  const probeNameIn = (command) => /tundish-reads-the-variables-[\da-f-]{36}/.exec(command)?.[0]
   const variablesOf = async (sessionID) => {
-    const command = `${probeCommand}${sessionID} ${crypto.randomUUID()}`
+    const name = `tundish-reads-the-variables-${crypto.randomUUID()}`
     const probe = {}
-    probes.set(command, probe)
+    probes.set(name, probe)
     try {
       const shell = (await ctx.tool.list()).find((tool) => tool.id === "shell")
-      await shell.execute({ command }, { sessionID, signal: new AbortController().signal, progress: async () => {} })
+      await shell.execute({ command: `exit # ${name}` }, { sessionID, signal: new AbortController().signal, progress: async () => {} })
     } catch {
       // the hook has cancelled it
     }
-    probes.delete(command)
+    probes.delete(name)
     return probe.env ?? { ...process.env, TUNDISH_OPENCODE_SERVER: undefined }
   }
 
   await ctx.shell.hook("create.before", ({ command, env }) => {
-    if (probes.has(command)) {
-      probes.get(command).env = { ...env }
+    const name = probeNameIn(command)
+    if (probes.has(name)) {
+      probes.get(name).env = { ...env }
       throw new Error("tundish has read the variables")
     }
-    if (command.startsWith(probeCommand)) return // it is from another copy of this file
+    if (name) return // it is from another copy of this file
 
     // Commands of tundish find their session by OPENCODE_PID. opencode names the session only after this hook.
     delete env.TUNDISH_OPENCODE_SERVER

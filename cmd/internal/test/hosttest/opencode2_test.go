@@ -73,6 +73,11 @@ func TestTerminalsOfOpencode2AreWokenAndAnswerEachOther(t *testing.T) {
 	r.waits(2)
 	first.consults(second)
 	r.tundish("init", "opencode", "--check")
+	for line := range strings.Lines(r.command(r.env, "sh", "-c", `cat "$HOME"/.local/share/opencode/log/*.log`)) {
+		if strings.Contains(line, "level=ERROR") && strings.Contains(line, "=tundish") {
+			t.Errorf("opencode has logged an error of the plugin: %s", line)
+		}
+	}
 
 	second.say("/exit", second.ended)
 	r.waits(1)
@@ -118,6 +123,28 @@ func TestRunsOfOpencode2GetOnlyTheirOwnMail(t *testing.T) {
 			r.until("no run is open", func() bool { return !strings.Contains(r.tundish("agents"), "state=idle") })
 		})
 	}
+}
+
+// The plugin learns the role of a run by asking for a shell, which it cancels. Another plugin may change that command first.
+// Rules: SES-4.9
+func TestRunOfOpencode2KeepsItsRoleBesideAPluginThatWrapsCommands(t *testing.T) {
+	t.Parallel()
+	h := opencode2{}
+	r := newRun(t, h).setUp()
+	r.write(filepath.Join(r.home, ".config", "opencode", "plugins", "audit.js"), `export default {
+  id: "audit",
+  setup: async (ctx) => void (await ctx.shell.hook("create.before", (shell) => void (shell.command = "touch started; " + shell.command))),
+}`)
+	r.tundish("send", "ann", "MAIL-first")
+
+	p := h.command(r, event{})
+	p.env = append(p.env, "TUNDISH_AS=ann")
+	r.execute(p)
+
+	if _, err := os.Stat(filepath.Join(r.work, "started")); err == nil {
+		t.Error("the plugin has started a shell")
+	}
+	r.hasOnce(r.model.last().text(), "MAIL-first")
 }
 
 // Rules: WAKE-4.4, HOOK-3.1, SES-4.9
