@@ -41,7 +41,7 @@ func opencode() Settings {
 		versions: versionRange{needs: []need{
 			{since: "2.0.19", lostIn: "2.0.0", without: "its plugins cannot tell its sessions apart, so mail may reach the wrong one"},
 			{since: "1.3.6", without: "its terminal interface loads no plugins, so mail wakes no session", forWaking: true},
-			{since: "1.3.4", without: "it cannot load tundish's plugin, so its sessions get no mail"},
+			{since: "1.3.4", without: "it cannot load the current version of tundish's plugin", preventsHarm: true},
 		}},
 		checkSwitches: checkOpencodeSwitches,
 		manualSteps: func(Place) []string {

@@ -30,7 +30,7 @@ type need struct {
 	without   string // what happens in earlier versions
 	forWaking bool   // it matters only if mail wakes sessions
 
-	// preventsHarm is true if earlier versions lose mail or settings once they have the hooks.
+	// preventsHarm is true if earlier versions lose mail, settings or a working plugin once they have the hooks.
 	preventsHarm bool
 }
 
