@@ -110,11 +110,11 @@ func TestOpenRefusesAMisspelledDatabaseUnlessItExists(t *testing.T) {
 	home := t.TempDir()
 	t.Chdir(t.TempDir())
 	for database, cause := range map[string]string{
-		`"/data/jobs.db"`:                   "begins and ends with a quotation mark",
-		"~/jobs.db\n":                       "ends with white space",
-		"$HOME/jobs.db":                     "$HOME is not expanded",
-		"'postgres://app:s3cret@/shop'":     "begins and ends with a quotation mark",
-		"postgres:///shop?password=s3cret ": "ends with white space",
+		`"/data/jobs.db"`:                    "begins and ends with a quotation mark",
+		"~/jobs.db\n":                        "ends with white space",
+		"$HOME/jobs.db":                      "$HOME is not expanded",
+		"'postgres://app:s3cret@/shop'":      "begins and ends with a quotation mark",
+		"postgres:///shop?password=s3cret\t": "ends with white space",
 	} {
 		_, err := tundish.OpenWithHome(t.Context(), tundish.Options{Database: database}, home)
 		if !errors.Is(err, domain.ErrInvalid) || !strings.Contains(err.Error(), cause) || strings.Contains(err.Error(), "s3cret") {

@@ -101,7 +101,7 @@ func TestRetryAfterHeaderIsParsed(t *testing.T) {
 		"Tue, 01 Dec 2026 00:01:00 GMT": time.Minute, "Tue, 01 Dec 2020 00:01:00 GMT": 0, "Fri, 01 Jan 2027 00:00:00 GMT": time.Hour,
 	} {
 		var a response
-		a.Response.Response = &http.Response{StatusCode: 503, Header: http.Header{"Retry-After": {value}}}
+		a.Response.Response = &http.Response{StatusCode: http.StatusServiceUnavailable, Header: http.Header{"Retry-After": {value}}}
 		if _, after := outbox.OutcomeOf(a.classify(now)); after != want {
 			t.Errorf("Retry-After %q: %v, want %v", value, after, want)
 		}

@@ -36,9 +36,7 @@ func (w *worker) scanHooks(r storage.OutboxReader, now time.Time) ([]storage.Del
 // another worker may have a hook to run for them, and those that it leaves for a worker with a hook. The hooks of
 // lanes that are busy with other hooks are observed, but left out.
 func (s *Service) findDueHooks(r storage.OutboxReader, routes []Route, now time.Time, busy func(outbox.Lane) bool) (dueHooks, error) {
-	s.mu.Lock()
-	before, left := s.hookObservations, s.hookRoutes
-	s.mu.Unlock()
+	before, left := s.lastHookFacts()
 	isUncovered := func(r Route) bool { return !left.Cover(r.Workspace, now) }
 	if !slices.ContainsFunc(routes, isUncovered) {
 		return dueHooks{}, nil // many hooks may be due, and none is for this worker
@@ -88,17 +86,32 @@ func (s *Service) findDueHooks(r storage.OutboxReader, routes []Route, now time.
 		}
 
 		due.runnable = due.runnable[:min(len(due.runnable), maxHooksPerTick)]
-		switch {
-		case hasOwn:
-		case hasLeft:
-			due.pause = s.config.ParkedSweepInterval
-		default:
-			due.pause = time.Duration(len(records)) * pausePerForeignHook
+		if !hasOwn {
+			due.pause = s.pauseAfterForeignHooks(len(records), hasLeft)
 		}
-
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.hookObservations = seen
+		s.storeHookObservations(seen)
 		return due, nil
 	}
+}
+
+// pauseAfterForeignHooks returns how long to wait after a search whose records were all for other workers. hasLeft
+// reports that this worker has left one of them for a worker with a hook.
+func (s *Service) pauseAfterForeignHooks(records int, hasLeft bool) time.Duration {
+	if hasLeft {
+		return s.config.ParkedSweepInterval
+	}
+	return time.Duration(records) * pausePerForeignHook
+}
+
+func (s *Service) storeHookObservations(seen map[string]outbox.Observation) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hookObservations = seen
+}
+
+// lastHookFacts returns the claims as they were last seen, and the routes that were last read from the store.
+func (s *Service) lastHookFacts() (map[string]outbox.Observation, outbox.HookRoutes) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hookObservations, s.hookRoutes
 }

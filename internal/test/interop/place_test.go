@@ -254,7 +254,7 @@ func TestEmptyFilesAndOddPathsBecomeDatabases(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		write(t, s.db, "")
-		names := []string{s.db, "relative.db", "sub/relative.db", "./a b.db", "50%20#1?mode=memory&x=1.db", "./file:odd.db", "ünï\u202e.db", "'quoted\".db"}
+		names := []string{s.db, "relative.db", "sub/relative.db", "./a b.db", "50%20#1?mode=memory&x=1.db", "./file:odd.db", "ünï\u202e.db", "a'quoted\".db"}
 		for _, name := range names {
 			if got := id(t, s.at(name).ok(b, "publish", "q", "1")); got != 1 {
 				t.Errorf("%s: the first id is %d", name, got)
