@@ -19,7 +19,8 @@ import (
 
 // Backup implements [storage.Maintenance]. It writes the copy to a temporary file next to path, and
 // renames that when it is complete, synced and checked. If the process is killed, the next maintenance
-// command deletes the temporary file.
+// command deletes the temporary file. A database of an earlier release is copied as it is, so that
+// this release can make the backup for going back (STO-6).
 func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.Backup, error) {
 	target, err := syspath.Abs(path)
 	if err != nil {
@@ -28,7 +29,7 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	if err := s.checkBackupTarget(target, replace); err != nil {
 		return storage.Backup{}, err
 	}
-	p := reading(inboxSchema)
+	p := inspecting()
 	p.op = "copy"
 	if err := s.requireDatabase(ctx, p); err != nil {
 		return storage.Backup{}, err
@@ -220,8 +221,12 @@ func (s *Store) checkCopy(ctx context.Context, path string) (items int64, err er
 	if err := copied.checkRestorable(ctx); err != nil {
 		return 0, err
 	}
-	err = copied.view(ctx, inboxSchema, func(t *tx) error {
-		_, err := t.Get(&items, "SELECT COALESCE(SUM(kept), 0) FROM queue")
+	err = copied.view(ctx, inspecting(), func(t *tx) error {
+		query := "SELECT COALESCE(SUM(kept), 0) FROM queue"
+		if t.version == schemaVersion012 {
+			query = "SELECT COUNT(*) FROM items"
+		}
+		_, err := t.Get(&items, query)
 		return err
 	})
 	return items, err

@@ -6,13 +6,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -21,28 +20,28 @@ import (
 // so they are reported through [Options.Warn] and not as findings (STO-2).
 //
 // Check runs several checks in turn. Damage that one check has found can make a later check fail.
-// That failure is ignored, so that the findings are still returned (STO-5).
+// That failure is ignored, so that the findings are still returned (STO-5). The first checks read a
+// database of an earlier release as it is, because damage can keep it from being migrated.
 func (s *Store) Check(ctx context.Context) ([]string, error) {
 	findings, err := s.findDamage(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	checks := []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans}
+	type step struct {
+		purpose txPurpose
+		check   func(*tx) ([]string, error)
+	}
+	steps := []step{{inspecting(), (*tx).findMissingObjects}, {inspecting(), (*tx).findOrphans}}
 	for _, check := range inbox.Checks() {
-		checks = append(checks, func(t *tx) ([]string, error) { return check(t) })
+		steps = append(steps, step{reading(), func(t *tx) ([]string, error) { return check(t) }})
 	}
 	for _, check := range outbox.Checks() {
-		checks = append(checks, func(t *tx) ([]string, error) {
-			if t.schema < outboxSchema {
-				return nil, nil
-			}
-			return check(t)
-		})
+		steps = append(steps, step{reading().of(schema.Outbox), func(t *tx) ([]string, error) { return check(t) }})
 	}
 
-	for _, check := range checks {
-		found, err := s.runCheck(ctx, check)
+	for _, step := range steps {
+		found, err := s.runCheck(ctx, step.purpose, step.check)
 		code := domain.CodeOf(err)
 		causedByKnownDamage := len(findings) > 0 && (code == domain.Corrupt || code == domain.Internal)
 		if err != nil && !causedByKnownDamage {
@@ -59,8 +58,8 @@ const maxFindings = 10
 
 // runCheck runs one check. Each check gets its own transaction, because a transaction is unusable
 // after its first error.
-func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error)) (found []string, err error) {
-	err = s.view(ctx, inboxSchema, func(t *tx) (err error) {
+func (s *Store) runCheck(ctx context.Context, p txPurpose, check func(*tx) ([]string, error)) (found []string, err error) {
+	err = s.view(ctx, p, func(t *tx) (err error) {
 		if t.conn != nil {
 			defer s.beginLongRead()()
 			found, err = check(t)
@@ -132,9 +131,9 @@ func (s *Store) warnOfFolderMode(path string) {
 // aborts that check. In that case each table is checked on its own, to name the damaged one.
 func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 	var tables []string
-	findings, err := s.runCheck(ctx, func(t *tx) ([]string, error) {
+	findings, err := s.runCheck(ctx, inspecting(), func(t *tx) ([]string, error) {
 		s.warnOfEnvironment()
-		tables = t.expectedNames("TABLE")
+		tables = t.ownTables()
 		return t.quickCheck("")
 	})
 	if domain.CodeOf(err) != domain.Corrupt {
@@ -143,7 +142,7 @@ func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 
 	unreadable := 0
 	for _, table := range tables {
-		found, tableErr := s.runCheck(ctx, func(t *tx) ([]string, error) { return t.quickCheck("(" + table + ")") })
+		found, tableErr := s.runCheck(ctx, inspecting(), func(t *tx) ([]string, error) { return t.quickCheck("(" + table + ")") })
 		switch domain.CodeOf(tableErr) {
 		case domain.Corrupt:
 			unreadable++
@@ -182,35 +181,17 @@ func (t *tx) quickCheck(table string) ([]string, error) {
 	return findings, nil
 }
 
-// expectedNames returns the names of the objects that the migrations up to the database's
-// version create. kind is "TABLE", "INDEX" or "TRIGGER".
-func (t *tx) expectedNames(kind string) (names []string) {
-	for _, m := range migrations() {
-		if m.version > t.schema {
-			break
-		}
-		for _, words := range regexp.MustCompile(`CREATE `+kind+` (\w+)`).FindAllStringSubmatch(m.sql, -1) {
-			names = append(names, words[1])
-		}
+// findMissingObjects reports the tables, indexes and triggers that the database lacks.
+func (t *tx) findMissingObjects() (findings []string, err error) {
+	missing, err := t.missingObjects()
+	for _, object := range missing {
+		findings = append(findings, describeMissing(object))
 	}
-	return names
+	return findings, err
 }
 
-// findMissingObjects reports the tables, indexes and triggers that the database lacks.
-func (t *tx) findMissingObjects() ([]string, error) {
-	var names []string
-	if err := t.Select(&names, "SELECT name FROM sqlite_schema"); err != nil {
-		return nil, err
-	}
-	var findings []string
-	for _, kind := range []string{"TABLE", "INDEX", "TRIGGER"} {
-		for _, name := range t.expectedNames(kind) {
-			if !slices.Contains(names, name) {
-				findings = append(findings, fmt.Sprintf("the %s %s is missing", strings.ToLower(kind), name))
-			}
-		}
-	}
-	return findings, nil
+func describeMissing(object schema.Object) string {
+	return fmt.Sprintf("the %s %s is missing", object.Kind, object.Name)
 }
 
 // findOrphans reports rows that violate a foreign key.

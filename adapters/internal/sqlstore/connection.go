@@ -32,6 +32,7 @@ type connection struct {
 	file           *dbFile                // the file that the connection has open
 	stmts          map[string]*statement  // prepared statements, by their SQL
 	parsedRules    map[string]rulesResult // by the stored text of the rules
+	parts          partCache              // the optional parts that the database has or lacks
 	commits        int64                  // commits on this connection, which data_version does not count
 	ownersRepaired bool                   // repairOwners has run since the connection was opened
 	holdsLog       bool                   // it is in WAL mode, and file.log counts it

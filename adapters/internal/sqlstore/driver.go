@@ -4,6 +4,7 @@ import (
 	"database/sql/driver"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/migration"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -50,6 +51,8 @@ type Options struct {
 	ContainerOnly bool
 	// HandleWarning receives the notes in place of Warn, with their parts apart. It serves tundish's own programs.
 	HandleWarning func(trouble.Warning)
+	// Migration limits the migration of a file of an earlier release. It serves tundish's own programs.
+	Migration migration.Policy
 }
 
 type warning = trouble.Warning

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -94,7 +95,7 @@ func (s *Store) foreignError(what string) error {
 func (s *Store) newerSchemaError(version int64) error {
 	return &domain.Error{
 		Code: domain.Newer, Remedy: remedyFor(domain.Newer, s.path),
-		Text: fmt.Sprintf("%s has schema %d, and this tundish knows none above %d", win.Quote(s.path), version, schemaVersion),
+		Text: fmt.Sprintf("%s has schema %d, and this tundish knows none above %d", win.Quote(s.path), version, schema.Latest),
 	}
 }
 

@@ -18,21 +18,22 @@ const longWorkCheckDelay = time.Second
 // beginMaintenance announces to other processes that this one will hold the write lock for a long
 // time. The database must be open, because the announcement is a lock on its log file.
 func (s *Store) beginMaintenance() (end func()) {
-	file := platform.LockWork(s.path+"-wal", platform.Maintenance)
+	withdraw := s.announce(platform.Maintenance)
 	s.inMaintenance.Store(true)
 	return func() {
 		s.inMaintenance.Store(false)
-		if file != nil {
-			platform.UnlockWork(file)
-		}
+		withdraw()
 	}
 }
 
 // beginLongRead announces that this process is reading the whole database, as a check or backup
 // does. Maintenance in another process then keeps waiting for the read instead of timing out. The
 // database must be open.
-func (s *Store) beginLongRead() (end func()) {
-	file := platform.LockWork(s.path+"-wal", platform.LongRead)
+func (s *Store) beginLongRead() (end func()) { return s.announce(platform.LongRead) }
+
+// announce takes the advisory lock for a kind of long work.
+func (s *Store) announce(work platform.Work) (withdraw func()) {
+	file := platform.LockWork(s.path+"-wal", work)
 	return func() {
 		if file != nil {
 			platform.UnlockWork(file)

@@ -2,112 +2,126 @@ package sqlstore
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
-	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain"
 )
 
-// These numbers are stored in the file's header, as application_id and user_version. Tundish 0.1.2
-// refuses every version above its own.
-const (
-	applicationID = 0x74756e64 // "tund"
-	inboxSchema   = 2          // the first version of tundish
-	outboxSchema  = 3          // adds the outbox
-	schemaV4      = 4          // adds notes, expiry and scheduled messages
-	schemaV5      = 5          // adds order by key
-	schemaVersion = schemaV5
-)
+// applicationID is stored in the file's header. It spells "tund".
+const applicationID = 0x74756e64
 
-// migration changes the schema from the previous version to version.
-type migration struct {
-	version int64
-	sql     string
-}
+// schemaVersion012 is the schema version of tundish 0.1.2, whose databases have no application id.
+const schemaVersion012 = 1
 
-// migrations returns all migrations, oldest first. Never change one, because existing databases have run it; add a new
-// one instead.
-func migrations() []migration {
-	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}, {schemaV5, inbox.SchemaV5}}
-}
+// tables012 lists the tables of tundish 0.1.2, as a sorted JSON array.
+const tables012 = `["acks","items","leases","sqlite_sequence","subscribers","subscriptions"]`
 
-// enableWAL switches the database to WAL mode. The database must belong to tundish or be empty.
-//
-// The switch needs exclusive access. While SQLite waits for that access, it keeps new readers out,
-// so the existing ones can finish. Retrying from Go would let new readers in between attempts, and
-// many processes that find the file empty at once could block each other for a long time. So this
-// is the only place that sets a busy timeout.
-func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connection) error {
-	return wait.retry(ctx, "open", func() error {
-		switchMode, err := conn.prepare(ctx, "PRAGMA journal_mode = WAL")
-		if err != nil {
-			return err
-		}
+// stateTableVersion is the version that has moved the states out of the table counter.
+const stateTableVersion = 6
 
-		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
-			return err
-		}
-		var mode string
-		err = switchMode.GetContext(ctx, &mode)
-		if err := conn.exec(context.WithoutCancel(ctx), busyTimeoutOff); err != nil {
-			return err
-		}
-
-		if err == nil && mode != "wal" {
-			err = &domain.Error{
-				Code: domain.Unsupported, Text: cannot("keep a log beside", s.path),
-				Remedy: remedyFor(domain.Unsupported, s.path),
-			}
-		}
-		return err
-	})
-}
-
-// migrate upgrades the schema between the versions from and to, in one transaction. from is 0 for
-// an empty database. If several processes try at once, one succeeds, and the others find the work done
-// (STO-3). It first switches to WAL mode, because in any other a reader would make its commit fail.
-func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection, from, to int64) error {
-	const op = "prepare"
+// createSchema creates the core in an empty database. If several processes try at once, one succeeds, and the
+// others find the work done (STO-3). It first switches to WAL mode, because in any other a reader would make
+// its commit fail.
+func (s *Store) createSchema(ctx context.Context, wait *lockWaiter, conn *connection) error {
 	if err := s.enableWAL(ctx, wait, conn); err != nil {
 		return err
 	}
+	t, err := s.lockAtVersion(ctx, wait, conn, "prepare", 0)
+	if err != nil || t == nil {
+		return err
+	}
 
-	var version int64
+	if err = t.createCore(); err == nil {
+		err = t.fail(conn.execControl(ctx, "COMMIT"))
+	}
+	if err != nil {
+		_ = conn.rollback(ctx)
+	}
+	return err
+}
+
+// lockAtVersion begins a write transaction on conn, if the database still has that version. If another process
+// has changed it, lockAtVersion returns nil, and the caller must inspect the database again.
+func (s *Store) lockAtVersion(ctx context.Context, wait *lockWaiter, conn *connection, op string, version int64) (*tx, error) {
+	t := &tx{ctx: ctx, statementCtx: ctx, store: s, conn: conn, op: op}
 	err := wait.retry(ctx, op, func() (err error) {
-		_, version, err = s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE", to)
+		t.version, err = s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE")
 		return err
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if version != from {
-		if err := conn.rollback(ctx); err != nil {
-			return s.describeError(ctx, op, err)
-		}
-		return nil // the caller inspects the database again
+	if t.version != version {
+		return nil, t.fail(conn.rollback(ctx))
 	}
-
-	if err := migrateFrom(ctx, conn, from, to); err != nil {
-		_ = conn.rollback(ctx)
-		return s.describeError(ctx, op, err)
-	}
-	if err := conn.execControl(ctx, "COMMIT"); err != nil {
-		_ = conn.rollback(ctx)
-		return s.describeError(ctx, op, err)
-	}
-	return nil
+	return t, nil
 }
 
-// migrateFrom runs the migrations after version from, up to and including version to, in the
-// current transaction.
-func migrateFrom(ctx context.Context, conn *connection, from, to int64) error {
-	for _, m := range migrations() {
-		if m.version <= from || m.version > to {
-			continue
+// createCore creates the latest version of the tables that every database has.
+func (t *tx) createCore() error {
+	t.version = schema.Latest
+	if err := t.runScript(schema.Core.Creation(t.version)); err != nil {
+		return err
+	}
+	return t.writeHeader()
+}
+
+func (t *tx) writeHeader() error {
+	return t.runScript(fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, t.version))
+}
+
+// migrate brings the database of an earlier release to the latest version.
+func (t *tx) migrate() error {
+	if t.version == schemaVersion012 {
+		if err := t.createCore(); err != nil {
+			return err
 		}
-		if err := conn.exec(ctx, m.sql); err != nil {
-			return explainClash(err)
+		return inbox.Upgrade012(t.ctx, t, t.store.opts.Expressions)
+	}
+
+	if err := t.requireAllTables(); err != nil {
+		return err
+	}
+	additions, err := t.addedObjects()
+	if err != nil {
+		return err
+	}
+	for t.version < schema.Latest {
+		if err := t.migrateToNextVersion(); err != nil {
+			return err
 		}
+	}
+	if err := t.recreateDropped(additions); err != nil {
+		return err
+	}
+	return t.writeHeader()
+}
+
+// requireAllTables returns an error if a table is missing. A migration would fail with an obscure error, or skip
+// the rest of that table's part.
+func (t *tx) requireAllTables() error {
+	missing, err := t.missingObjects()
+	for _, object := range missing {
+		if object.Kind == "table" {
+			return &domain.Error{Code: domain.Corrupt, Text: describeMissing(object), Remedy: remedyFor(domain.Corrupt, t.store.path)}
+		}
+	}
+	return err
+}
+
+// migrateToNextVersion runs the next version's files for the parts that exist, and then converts the rows that
+// SQL cannot.
+func (t *tx) migrateToNextVersion() error {
+	t.version++
+	for _, part := range t.parts() {
+		if err := t.runScript(part.Change(t.version)); err != nil {
+			return err
+		}
+	}
+	if t.version == stateTableVersion {
+		return inbox.UpgradeStates(t)
 	}
 	return nil
 }

@@ -40,17 +40,3 @@ func TestLocalFolderIsAccepted(t *testing.T) {
 		t.Errorf("/proc is on %q", kind)
 	}
 }
-
-// The list of migrations leads to the schema of today, in rising order.
-func TestMigrationsLeadToTheCurrentSchemaInOrder(t *testing.T) {
-	last := int64(inboxSchema - 1)
-	for _, m := range migrations() {
-		if m.version != last+1 {
-			t.Errorf("version %d follows %d", m.version, last)
-		}
-		last = m.version
-	}
-	if last != schemaVersion {
-		t.Errorf("the last migration leads to %d, not %d", last, schemaVersion)
-	}
-}

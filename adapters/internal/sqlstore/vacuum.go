@@ -24,7 +24,7 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 		return storage.Vacuumed{}, err
 	}
 	defer func() { <-s.writerSlot }()
-	p := writing(inboxSchema)
+	p := writing()
 	p.op, p.create = op, false
 	if err := s.requireDatabase(ctx, p); err != nil {
 		return storage.Vacuumed{}, err
@@ -48,11 +48,12 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 		return storage.Vacuumed{}, err
 	}
 	done.After = s.size()
+	s.warnOfOldCopies()
 	return done, nil
 }
 
-// requireDatabase returns an error if there is no database of tundish. It converts a database of
-// tundish 0.1.2 if necessary.
+// requireDatabase returns an error if there is no database of tundish. It migrates one of an earlier
+// release, unless p accepts that.
 func (s *Store) requireDatabase(ctx context.Context, p txPurpose) error {
 	t, err := s.begin(ctx, p)
 	if err != nil {

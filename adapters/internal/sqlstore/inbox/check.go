@@ -1,6 +1,10 @@
 package inbox
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
+)
 
 // Checks returns the consistency checks for the inbox's tables. Each returns one line per finding.
 func Checks() []func(Tx) ([]string, error) {
@@ -10,7 +14,7 @@ func Checks() []func(Tx) ([]string, error) {
 // findOrphans reports notes whose ack is missing, and expiry times whose item is missing. Foreign
 // keys would prevent both, but they would slow down every ack and every removal of an item.
 func findOrphans(t Tx) (findings []string, err error) {
-	if !t.HasV4() {
+	if !t.Has(schema.Times) {
 		return nil, nil
 	}
 
@@ -35,7 +39,7 @@ WHERE NOT EXISTS (SELECT 1 FROM item AS i WHERE i.id = e.item_id AND i.queue_id 
 
 // findDamagedLines reports the subscriptions for which the tables line and line_key disagree (KEY-4.4).
 func findDamagedLines(t Tx) (findings []string, err error) {
-	if !t.HasV5() {
+	if !t.Has(schema.Lines) {
 		return nil, nil
 	}
 	var subscriptions []string

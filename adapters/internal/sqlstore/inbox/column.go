@@ -11,6 +11,9 @@ import (
 
 const maxSeconds = math.MaxInt64 / 1000
 
+// noEnd is inbox.NoEnd in milliseconds.
+const noEnd = "253402300799000"
+
 func toMS(seconds int64) int64 { return max(-maxSeconds, min(seconds, maxSeconds)) * 1000 }
 
 // payloadColumn is a scan destination for a payload. It avoids a copy, because payloads may be

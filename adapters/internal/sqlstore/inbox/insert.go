@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -86,7 +87,7 @@ func (w Writer) storeExpiry(id int64, item inbox.Item) error {
 	if item.ExpiresAt == 0 {
 		return nil
 	}
-	if err := w.tx.CreateV4(); err != nil {
+	if err := w.tx.Create(schema.Times); err != nil {
 		return err
 	}
 	_, err := w.tx.Exec("INSERT INTO expiry (item_id, queue_id, until_ms) SELECT ?, id, ? FROM queue WHERE name = ?",

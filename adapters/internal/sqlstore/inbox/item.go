@@ -4,13 +4,14 @@ import (
 	"math"
 	"strings"
 
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // expiresSQL returns the SQL expression for the expiry time of the item with the alias i.
 func (r Reader) expiresSQL() string {
-	if !r.tx.HasV4() {
+	if !r.tx.Has(schema.Times) {
 		return "0"
 	}
 	return "COALESCE((SELECT until_ms / 1000 FROM expiry WHERE item_id = i.id), 0)"
@@ -90,7 +91,7 @@ WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND created_ms >= ?`, que
 
 // Expired implements [storage.ItemReader].
 func (r Reader) Expired(queue string, at int64, limit int) (items []int64, err error) {
-	if !r.tx.HasV4() {
+	if !r.tx.Has(schema.Times) {
 		return nil, nil
 	}
 	err = r.tx.Select(&items, `
@@ -103,7 +104,7 @@ SELECT item_id FROM (
 
 // Expiries implements [storage.ItemReader].
 func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
-	if !r.tx.HasV4() || len(items) == 0 {
+	if !r.tx.Has(schema.Times) || len(items) == 0 {
 		return nil, nil
 	}
 	var rows []struct{ Item, Until int64 }

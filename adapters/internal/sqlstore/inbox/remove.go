@@ -3,6 +3,8 @@ package inbox
 import (
 	"slices"
 	"strconv"
+
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 )
 
 // Remove implements [storage.ItemWriter].
@@ -21,7 +23,7 @@ WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queu
 
 	idList := jsonArray(existing)
 	tables := []string{"ack", "lease", "shown"}
-	if w.tx.HasV4() {
+	if w.tx.Has(schema.Times) {
 		tables = append(tables, "note", "expiry")
 	}
 	for _, table := range tables {

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Upgrade012 moves all data from the tables of tundish 0.1.2 into those of [Schema], and drops the
+// Upgrade012 moves all data from the tables of tundish 0.1.2 into those of the latest schema, and drops the
 // old tables. If expressions is nil, every filter matches (STO-6).
 func Upgrade012(ctx context.Context, t Tx, expressions ports.Expressions) error {
 	if err := execAll(t, fillSQL()); err != nil {

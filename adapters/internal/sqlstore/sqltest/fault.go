@@ -39,6 +39,13 @@ func (f Faulty) open(ctx context.Context, plan *faultdrv.Plan, path string, opts
 	return sqlstore.Open(ctx, failing, path, opts)
 }
 
+// opener opens stores that do not fail.
+func (f Faulty) opener() Opener {
+	return func(ctx context.Context, path string, opts sqlstore.Options) (*sqlstore.Store, error) {
+		return sqlstore.Open(ctx, f.Driver, path, opts)
+	}
+}
+
 // faultCase is a way to fail, and the code that the caller must see.
 type faultCase struct {
 	name  string
@@ -104,7 +111,7 @@ func RunFaults(t *testing.T, f Faulty) {
 	sweep.over(t, upgrade012(), oldImage(t, f))
 	sweep.over(t, migrate(t), image{files: map[string][]byte{"t.db": schema2}, ledger: newLedger()})
 	t.Run("migration cut short", func(t *testing.T) { testMigrationCut(t, f) })
-	t.Run("extras cut short", func(t *testing.T) { testSchemaV4Cut(t, f) })
+	t.Run("creation of a part cut short", func(t *testing.T) { testTimesCut(t, f) })
 
 	t.Logf("%d operations, %d faults, %d of them unnoticed by the caller", sweep.operations, sweep.faults, sweep.absorbed)
 }

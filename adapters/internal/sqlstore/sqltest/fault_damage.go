@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
-	tables "github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -52,8 +52,8 @@ func RunDamage(t *testing.T, opener Opener) {
 		{"payload", "UPDATE item SET payload = '{' WHERE id IN (3, 5)", `the queue "q" has 2 items whose payload is not JSON, the first with id 3`},
 		{"note", "DELETE FROM ack", "notes without their ack: 1, the first of item 2"},
 		{"expiry", "UPDATE expiry SET item_id = 999", "times of expiry without their item: 1, the first of item 999"},
-		{"line", tables.SchemaV5 + "INSERT INTO line VALUES (3, 1, 3, 0, 'k')", "differ from those of its jobs"},
-		{"key", tables.SchemaV5 + "INSERT INTO line_key VALUES (1, 'k', 3)", "differ from those of its jobs"},
+		{"line", schema.Lines.Creation(schema.Latest) + "INSERT INTO line VALUES (3, 1, 3, 0, 'k')", "differ from those of its jobs"},
+		{"key", schema.Lines.Creation(schema.Latest) + "INSERT INTO line_key VALUES (1, 'k', 3)", "differ from those of its jobs"},
 		{"rules", `UPDATE subscription SET rules = json_set(rules, '$.newer', 1)`, `"newer"`},
 		{"outbox table", "DROP TABLE outbox_hold", "the table outbox_hold is missing"},
 		{"outbox index", "DROP INDEX outbox_entry_due", "the index outbox_entry_due is missing"},

@@ -30,6 +30,17 @@ func writeSchema2(t *testing.T, path string) {
 	must(t, os.WriteFile(path, schema2, 0o600))
 }
 
+// migratedPlace returns a place with that database, after its migration.
+func migratedPlace(t *testing.T, opener Opener) Place {
+	t.Helper()
+	p := NewPlace(t, opener)
+	writeSchema2(t, p.path)
+	store := p.store(t, new(notices).options())
+	_, err := count(t.Context(), store)
+	must(t, errors.Join(err, store.Close()))
+	return p
+}
+
 // dumpTables reads all rows of the tables whose name begins so, or does not.
 func dumpTables(ctx context.Context, t testing.TB, path, prefix string, with bool) string {
 	t.Helper()
@@ -70,10 +81,20 @@ func dumpTables(ctx context.Context, t testing.TB, path, prefix string, with boo
 	return all.String()
 }
 
-// dumpInbox reads what a database of schema 2 can hold.
+// dumpInbox reads all tables except those of the outbox.
 func dumpInbox(t testing.TB, path string) string {
 	t.Helper()
 	return dumpTables(t.Context(), t, path, "outbox_", false)
+}
+
+// migratedSchema2 returns what dumpInbox must find once the database of schema 2 is migrated: the same rows, in which
+// no subscription is paused.
+func migratedSchema2(t *testing.T) string {
+	t.Helper()
+	p := NewPlace(t, nil)
+	writeSchema2(t, p.path)
+	p.raw(t, "ALTER TABLE subscription ADD paused INTEGER NOT NULL DEFAULT 0")
+	return dumpInbox(t, p.path)
 }
 
 // testMigration opens a database of schema 2 in every way. Only what stores
@@ -83,33 +104,30 @@ func testMigration(t *testing.T, opener Opener) {
 	lane := outbox.Lane{Workspace: "w", Session: "s"}
 	type way struct {
 		open func(*sqlstore.Store) error
-		want string // the schema afterwards
+		want string // the parts afterwards
 	}
 	for name, w := range map[string]way{
-		"View":   {func(s *sqlstore.Store) error { return s.View(t.Context(), func(storage.Reader) error { return nil }) }, "2"},
-		"Update": {func(s *sqlstore.Store) error { return s.Update(t.Context(), func(storage.Writer) error { return nil }) }, "2"},
+		"View":   {func(s *sqlstore.Store) error { return s.View(t.Context(), func(storage.Reader) error { return nil }) }, ""},
+		"Update": {func(s *sqlstore.Store) error { return s.Update(t.Context(), func(storage.Writer) error { return nil }) }, ""},
 		"ViewOutbox": {func(s *sqlstore.Store) error {
 			return s.ViewOutbox(t.Context(), func(storage.OutboxReader) error { return nil })
-		}, "2"},
-		"Release": {func(s *sqlstore.Store) error { return s.Release(t.Context(), "w") }, "2"},
+		}, ""},
+		"Release": {func(s *sqlstore.Store) error { return s.Release(t.Context(), "w") }, ""},
 		"UpdateLane": {func(s *sqlstore.Store) error {
 			return s.UpdateLane(t.Context(), lane, func(storage.LaneWriter) error { return nil })
-		}, "3"},
+		}, "outbox"},
 	} {
 		p := NewPlace(t, opener)
 		writeSchema2(t, p.path)
-		before := dumpInbox(t, p.path)
 
-		store := p.store(t, sqlstore.Options{})
+		store := p.store(t, new(notices).options())
 		must(t, w.open(store))
 		findings, err := store.Check(t.Context())
 		if len(findings) > 0 || err != nil {
 			t.Errorf("Check after %s: %q, %v", name, findings, err)
 		}
-		if version := p.ask(t, "PRAGMA user_version"); version != w.want {
-			t.Errorf("after %s the schema is %s, want %s", name, version, w.want)
-		}
-		same(t, "the inbox after "+name, dumpInbox(t, p.path), before)
+		same(t, "the parts after "+name, partsOf(t, p.path), w.want)
+		same(t, "the inbox after "+name, dumpInbox(t, p.path), migratedSchema2(t))
 
 		entry := outbox.Entry{ID: "ob_1", WorkspaceID: "w", SessionID: "s", Status: outbox.StatusPending, Text: "hello"}
 		must(t, store.UpdateLane(t.Context(), lane, func(w storage.LaneWriter) error { return w.Insert(entry) }))
@@ -122,58 +140,55 @@ func testMigration(t *testing.T, opener Opener) {
 }
 
 // testMigrationRace migrates in many processes at once.
-// Rules: OUT-0.2, STO-3.1
+// Rules: OUT-0.2, STO-3.1, STO-6.8
 func testMigrationRace(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	writeSchema2(t, p.path)
-	before := dumpInbox(t, p.path)
-	race(t, 8, "accept", p.path)
-	if got := p.ask(t, "SELECT COUNT(*) || ' ' || user_version FROM outbox_entry, pragma_user_version"); got != "8 3" {
-		t.Errorf("count and schema are %s", got)
-	}
-	same(t, "the inbox", dumpInbox(t, p.path), before)
+	said := strings.Join(race(t, 8, "accept", p.path), "\n")
+
+	same(t, "the entries", p.ask(t, "SELECT COUNT(*) FROM outbox_entry"), "8")
+	same(t, "the inbox", dumpInbox(t, p.path), migratedSchema2(t))
+	same(t, "the notices", strings.Count(said, "upgraded the database"), 1)
+	same(t, "the copies", p.oldCopies(), []string{"tundish.old-schema-2.db"})
 }
 
-// testMigrationCut cuts the migration short at every operation of the driver: what
-// is left is the old schema until the commit, and the new one from then on.
+// testMigrationCut lets each operation of the driver fail in a migration, and also takes the files as a crash at
+// that moment would leave them. In both cases, the database is unchanged or migrated whole.
+// Rules: STO-6.8
 func testMigrationCut(t *testing.T, f Faulty) {
-	want := "2"
 	for at := 0; ; at++ {
-		path := filepath.Join(t.TempDir(), "t.db")
-		writeSchema2(t, path)
-		before := dumpInbox(t, path)
+		p, crashed := oldSchemaPlace(t, f.opener(), 5), NewPlace(t, f.opener())
+		before := p.dumpAll(t)
 
 		plan := faultdrv.New()
-		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong")})
-		store, err := f.open(t.Context(), plan, path, sqlstore.Options{})
+		copyFiles := func() { must(t, os.CopyFS(filepath.Dir(crashed.path), os.DirFS(filepath.Dir(p.path)))) }
+		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong"), Strike: copyFiles})
+		store, err := f.open(t.Context(), plan, p.path, sqlstore.Options{})
 		must(t, err)
-		err = store.UpdateLane(t.Context(), outbox.Lane{Workspace: "w", Session: "s"}, func(storage.LaneWriter) error { return nil })
+		_, err = count(t.Context(), store)
 		plan.Disarm()
 		struck := plan.Struck()
 		must(t, store.Close())
-
-		if version := askRaw(t, path, "PRAGMA user_version"); struck != "" && version != want {
-			t.Errorf("%s: the schema is %s, want %s (%v)", struck, version, want, err)
-		}
-		same(t, struck, dumpInbox(t, path), before)
-
-		if struck == "exec COMMIT" {
-			want = "3"
-		}
 		if struck == "" {
-			if want != "3" || err != nil {
-				t.Errorf("the last of %d operations was reached without a commit: %v", at, err)
-			}
+			must(t, err)
 			return
 		}
+
+		if p.version(t) == "5" && len(p.oldCopies()) > 0 {
+			t.Errorf("%s: the failed migration has left %q", struck, p.oldCopies())
+		}
+		must(t, os.Chmod(filepath.Dir(crashed.path), 0o700))
+		t.Run(fmt.Sprint(at), func(t *testing.T) {
+			t.Log(struck)
+			requireUnchangedOrMigrated(t, p, before)
+			requireUnchangedOrMigrated(t, crashed, before)
+		})
 	}
 }
 
 // migrate is the first use of the outbox in a database of schema 2.
 func migrate(t *testing.T) step {
-	path := filepath.Join(t.TempDir(), "t.db")
-	writeSchema2(t, path)
-	before := dumpInbox(t, path)
+	want := migratedSchema2(t)
 	return step{
 		name: "migrate", first: true,
 		run: func(ctx context.Context, sc *scene) error {
@@ -182,7 +197,7 @@ func migrate(t *testing.T) step {
 		verify: func(sc *scene) {
 			findings, err := sc.store.Check(sc.Context())
 			sc.must("check", err)
-			if len(findings) > 0 || dumpInbox(sc, sc.path) != before {
+			if len(findings) > 0 || dumpInbox(sc, sc.path) != want {
 				sc.fault("check finds %q in %s", findings, dumpInbox(sc, sc.path))
 			}
 		},
@@ -223,7 +238,7 @@ func testMigrationWaitsForAReader(t *testing.T, opener Opener) {
 	// Nothing signals that the store waits for the lock, so the reader ends after a while.
 	time.AfterFunc(200*time.Millisecond, func() { _ = reader.Close() })
 
-	store := p.store(t, sqlstore.Options{})
+	store := p.store(t, new(notices).options())
 	must(t, lane(accept("ob_1"))(t.Context(), store))
 	must(t, store.Close())
 	if got := p.ask(t, "SELECT count(*) FROM outbox_entry"); got != "1" {

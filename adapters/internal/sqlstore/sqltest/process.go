@@ -55,6 +55,10 @@ func play(opener Opener, role, path string) error {
 		opts.Warn = func(string) { die() }
 	}
 
+	if play, ok := upgradeRoles()[role]; ok {
+		return play(ctx, opener, path)
+	}
+
 	store, err := opener(ctx, path, opts)
 	if err != nil {
 		return err

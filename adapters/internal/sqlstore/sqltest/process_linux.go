@@ -16,6 +16,11 @@ func mountSmall(path string) error {
 	return syscall.Mount("none", filepath.Dir(path), "tmpfs", 0, "size=300k")
 }
 
+// mountAlone mounts the file at path onto itself, as a container does that gets the file without its folder.
+func mountAlone(path string) error {
+	return syscall.Mount(path, path, "", syscall.MS_BIND, "")
+}
+
 // freeze makes what mountSmall mounted read-only.
 func freeze(path string) error {
 	return syscall.Mount("none", filepath.Dir(path), "", syscall.MS_REMOUNT|syscall.MS_RDONLY, "")

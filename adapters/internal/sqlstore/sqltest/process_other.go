@@ -13,6 +13,8 @@ var errNoMounts = errors.New(runtime.GOOS + " has no mount namespaces")
 
 func mountSmall(string) error { return errNoMounts }
 
+func mountAlone(string) error { return errNoMounts }
+
 func freeze(string) error { return errNoMounts }
 
 func withMounts(*exec.Cmd) {}

@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 )
 
-// RunTimePlans has the use cases of every day run on a file without the tables of
-// schema 4, where no statement may mention them; then those with times, whose rows
+// RunTimePlans has the use cases of every day run on a file without the part
+// "times", where no statement may mention them; then those with times, whose rows
 // SQLite must find by an index (TIME-10).
 func RunTimePlans(t *testing.T, d sqlstore.Driver) {
 	d, seen := listenTo(d)

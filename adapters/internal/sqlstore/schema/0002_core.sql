@@ -1,14 +1,12 @@
-package inbox
+-- The tables that every database has. Times are Unix milliseconds.
+--
+-- A queue's row stores the number of its items, so that they need not be counted. The row remains
+-- when the queue is empty. item.seq numbers a queue's items without gaps, as long as only the
+-- oldest are removed. The number of items between two items is then the difference of their seq.
+--
+-- Small columns precede large ones, because SQLite reads a row from its start. No foreign key
+-- refers to the table item, because an ack may be stored before its item or outlive it.
 
-// Schema creates the tables of version 2, the first version after tundish 0.1.2.
-//
-// A queue's row stores the number of its items, so that they need not be counted. The row remains
-// when the queue is empty. item.seq numbers a queue's items without gaps, as long as only the
-// oldest are removed. The number of items between two items is then the difference of their seq.
-//
-// Small columns precede large ones, because SQLite reads a row from its start. No foreign key
-// refers to the table item, because an ack may be stored before its item or outlive it.
-const Schema = `
 CREATE TABLE queue (
   id        INTEGER PRIMARY KEY,
   name      TEXT    NOT NULL UNIQUE,
@@ -102,7 +100,3 @@ CREATE TABLE counter (
   name  TEXT    PRIMARY KEY,
   value INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
-
-PRAGMA application_id = 0x74756e64;
-PRAGMA user_version = 2;
-`

@@ -1,16 +1,9 @@
-package inbox
+-- Expiry times, scheduled messages and the notes of acks.
+--
+-- A scheduled message gets its item id only when it is due. With an earlier id, readers could move
+-- past that id before the message appears. made_ms is the time of the publish if the message has a
+-- delay, and NULL if it has a fixed time.
 
-// SchemaV4 creates the tables of version 4, for the notes of acks, expiry times and scheduled
-// messages.
-//
-// SQLite reads the whole schema whenever a process starts, so each table slows down the start.
-// These tables are therefore created only by the first transaction that writes to one of them, and
-// until then no statement uses them.
-//
-// A scheduled message gets its item id only when it is due. With an earlier id, readers could move
-// past that id before the message appears. made_ms is the time of the publish if the message has a
-// delay, and NULL if it has a fixed time.
-const SchemaV4 = `
 CREATE TABLE note (
   subscription_id INTEGER NOT NULL REFERENCES subscription (id),
   item_id         INTEGER NOT NULL,
@@ -38,6 +31,3 @@ CREATE TABLE scheduled (
 ) STRICT;
 CREATE INDEX scheduled_at   ON scheduled (queue_id, at_ms);
 CREATE INDEX scheduled_made ON scheduled (queue_id, made_ms) WHERE made_ms IS NOT NULL;
-
-PRAGMA user_version = 4;
-`
