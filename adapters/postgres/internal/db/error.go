@@ -14,7 +14,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -35,9 +34,13 @@ func (db *DB) deadlineError(ctx context.Context, op string) error {
 	}
 }
 
-// codeLockTimeout is the SQLSTATE lock_not_available, which the server returns when lock_timeout
-// expires.
-const codeLockTimeout = "55P03"
+// These are SQLSTATE codes of the server.
+const (
+	codeLockTimeout           = "55P03" // lock_timeout has expired
+	codeDeadlock              = "40P01"
+	codeInsufficientPrivilege = "42501"
+	codeUndefinedColumn       = "42703"
+)
 
 // hasCode reports whether err comes from the server and has one of the given SQLSTATE codes.
 func hasCode(err error, codes ...string) bool {
@@ -91,6 +94,10 @@ func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	if fromServer {
 		p = db.serverProblem(serverErr)
 	}
+	return db.newError(op, p)
+}
+
+func (db *DB) newError(op string, p problem) error {
 	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.location.label, p.cause), Remedy: p.remedy}
 }
 
@@ -106,10 +113,8 @@ func awaitImminentDeadline(ctx context.Context) {
 
 // serverProblem explains an error of the server by its SQLSTATE code, or else by the code's class.
 func (db *DB) serverProblem(e *pgconn.PgError) problem {
-	// A restore can remove the optional functions, or the right to call them, while a process still
-	// relies on them. The error is temporary, because the next transaction checks for them again.
-	if hasCode(e, "42883", "42501") && unversioned.MentionsFunction(e.Message) {
-		return problem{domain.IO, "its SQL functions have changed, as after a restore, and nothing was stored", "try again"}
+	if isMissingObject(e) && strings.Contains(e.Message, "tundish_") {
+		return problem{domain.IO, db.redact(e.Message) + ", as after an incomplete restore", db.PrepareRemedy()}
 	}
 
 	switch e.Code {
@@ -121,7 +126,7 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 		return problem{domain.Invalid, "the server refuses a setting: " + db.redact(e.Message), "correct or remove options in the address, or PGOPTIONS"}
 	case "XX001", "XX002": // data_corrupted, index_corrupted
 		return problem{domain.Corrupt, db.redact(e.Message), "look at the server's log"}
-	case "42501": // insufficient_privilege
+	case codeInsufficientPrivilege:
 		return problem{domain.Denied, "the role lacks a right", "run the SQL that `tundish doctor` prints, as the owner of the database"}
 	case "3D000": // invalid_catalog_name
 		return problem{domain.IO, "the server has no such database", "create it, or name another one"}
@@ -129,8 +134,10 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 		return problem{domain.ReadOnly, "the server is read-only", "name the primary server, or wait until it is one"}
 	case "53100": // disk_full
 		return problem{domain.Full, "the server's disk is full", "free space on it"}
-	case codeLockTimeout, "40P01": // the second is deadlock_detected
+	case codeLockTimeout, codeDeadlock:
 		return problem{domain.Busy, "others kept it locked", "try again"}
+	case codeOtherSchema:
+		return problem{domain.IO, "its schema keeps changing", "try again"}
 	case codeMissingStatement, codeDuplicateStatement:
 		return problem{domain.IO, "a connection pooler has mixed up prepared statements, so this process no longer prepares any", "try again"}
 	case "22012": // division_by_zero, which our SQL raises for a missing row; see FailIfNone
@@ -138,8 +145,8 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	case "25P03": // idle_in_transaction_session_timeout
 		return problem{domain.Busy, "the server heard nothing from this process for too long, as happens when it stalls, and has ended its transaction", "try again"}
 	case "42P07", "42710", "42723": // the name of a table, another object or a function is taken
-		return problem{domain.Foreign, db.redact(e.Message), unversioned.ClashRemedy}
-	case "42703", "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong
+		return problem{domain.Foreign, db.redact(e.Message), "rename the other object, or move the inbox to a schema of its own"}
+	case codeUndefinedColumn, "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong
 		return problem{domain.Foreign, "its tables are not those of tundish", "name another schema with ?schema=NAME"}
 	}
 	return db.classProblem(e)

@@ -9,14 +9,13 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // inspectServer reads the server's version and time, whether the current role may use the schema,
 // the number and age of the old snapshots that hold back vacuum, and whether the activity of other
-// roles is hidden. It needs no privileges. The role needs no right on the table request, or on the application's tables.
+// roles is hidden. It needs no privileges. The role needs no right on the application's tables.
 const inspectServer = `
 SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
   coalesce((SELECT has_schema_privilege(n.oid, 'USAGE') AND coalesce((SELECT bool_and(
@@ -36,20 +35,7 @@ SELECT relname, pg_total_relation_size(relid), n_live_tup, n_dead_tup FROM pg_st
 WHERE schemaname = %s ORDER BY 2 DESC, 1`
 
 // Inspect implements [storage.Operated].
-func (db *DB) Inspect(ctx context.Context) (storage.Server, error) {
-	s, err := db.describeServer(ctx)
-	if err != nil || !s.Usable {
-		return s, err
-	}
-	missing, err := db.missingParts(ctx)
-	if err != nil {
-		return s, err
-	}
-	s.Warnings = append(s.Warnings, db.warningsAbout(missing)...)
-	return s, nil
-}
-
-func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) {
+func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	schema := Quote(db.location.schema)
 	conn, _, err := db.start(ctx, "SELECT") // connect first, so that only the next round trip is timed
 	if conn != nil {                        // even if the statement failed
@@ -60,14 +46,14 @@ func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) 
 	}
 
 	begun := time.Now()
-	server := fmt.Sprintf(inspectServer, schema, oldSnapshots, unversioned.RequiredTables(db.wholeSchema()))
+	server := fmt.Sprintf(inspectServer, schema, oldSnapshots, db.release.Tables())
 	results, err := db.run(ctx, conn, responseTimeout, server+";"+fmt.Sprintf(inspectTables, schema))
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)
 	}
 	middle := begun.Add(time.Since(begun) / 2)
 
-	rights, err := db.run(ctx, conn, responseTimeout, unversioned.MemberRights(Quote(db.Quoted()), db.wholeSchema()))
+	rights, err := db.run(ctx, conn, responseTimeout, db.release.MemberRights(Quote(db.Quoted())))
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)
 	}
@@ -92,7 +78,7 @@ func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) 
 
 // roleStatements returns the SQL that creates an owner role and a member role for the schema. The
 // roles are named after the schema, or after the default schema if their names would get too long.
-// memberRights are the rows of [unversioned.MemberRights].
+// memberRights are the rows of schema.Release.MemberRights.
 func (db *DB) roleStatements(memberRights []Row) []string {
 	name := db.location.schema
 	if len(name) > maxSchemaBytes-len("_member") {
