@@ -176,7 +176,7 @@ func readMountedFile(ctx context.Context, opener Opener, path string) error {
 func readThroughCopy(t *testing.T, p Place, role string, change func(*exec.Cmd)) (stdout, stderr string) {
 	t.Helper()
 	temp := t.TempDir()
-	own(t, temp)
+	must(t, os.Chmod(temp, 0o777)) // the process may run as another user
 	stdout, stderr, _ = begin(t, role, p.path, func(cmd *exec.Cmd) {
 		change(cmd)
 		cmd.Env = append(cmd.Env, "TMPDIR="+temp)
