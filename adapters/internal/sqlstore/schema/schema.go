@@ -8,8 +8,9 @@
 // migration runs the newer files of the parts that exist, and creating a part runs all of its files. Never
 // change a released file, because existing databases have run it. Add one with the next number, and raise [Latest].
 //
-// Begin each CREATE and DROP statement on a new line, so that [Part.Objects] finds it. Do not rename a table:
-// SQLite would rewrite the views and foreign keys of an application that shares the file.
+// Begin a file with a comment that says what it is for. Begin each CREATE and DROP statement on a new line, so
+// that [Part.Objects] finds it. Do not rename a table, because SQLite would rewrite the views and foreign keys
+// of an application that shares the file.
 package schema
 
 import (

@@ -140,7 +140,7 @@ func testMigration(t *testing.T, opener Opener) {
 }
 
 // testMigrationRace migrates in many processes at once.
-// Rules: OUT-0.2, STO-3.1, STO-6.8
+// Rules: OUT-0.2, STO-3.1, STO-6.10
 func testMigrationRace(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	writeSchema2(t, p.path)
@@ -154,15 +154,16 @@ func testMigrationRace(t *testing.T, opener Opener) {
 
 // testMigrationCut lets each operation of the driver fail in a migration, and also takes the files as a crash at
 // that moment would leave them. In both cases, the database is unchanged or migrated whole.
-// Rules: STO-6.8
+// Rules: STO-6.10
 func testMigrationCut(t *testing.T, f Faulty) {
-	for at := 0; ; at++ {
-		p, crashed := oldSchemaPlace(t, f.opener(), 5), NewPlace(t, f.opener())
-		before := p.dumpAll(t)
+	original := oldSchemaPlace(t, f.opener(), 5)
+	before := original.dumpAll(t)
 
+	for at, previous := 0, ""; ; at++ {
+		p := original.clone(t)
+		var crashed Place
 		plan := faultdrv.New()
-		copyFiles := func() { must(t, os.CopyFS(filepath.Dir(crashed.path), os.DirFS(filepath.Dir(p.path)))) }
-		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong"), Strike: copyFiles})
+		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong"), Strike: func() { crashed = p.clone(t) }})
 		store, err := f.open(t.Context(), plan, p.path, sqlstore.Options{})
 		must(t, err)
 		_, err = count(t.Context(), store)
@@ -174,15 +175,18 @@ func testMigrationCut(t *testing.T, f Faulty) {
 			return
 		}
 
-		if p.version(t) == "5" && len(p.oldCopies()) > 0 {
+		if len(p.oldCopies()) > 0 && p.version(t) == "5" {
 			t.Errorf("%s: the failed migration has left %q", struck, p.oldCopies())
 		}
-		must(t, os.Chmod(filepath.Dir(crashed.path), 0o700))
-		t.Run(fmt.Sprint(at), func(t *testing.T) {
-			t.Log(struck)
-			requireUnchangedOrMigrated(t, p, before)
-			requireUnchangedOrMigrated(t, crashed, before)
-		})
+		// Only an exec changes the files, so it is enough to look at them just before and after each.
+		if strings.HasPrefix(struck, "exec ") || strings.HasPrefix(previous, "exec ") {
+			t.Run(fmt.Sprint(at), func(t *testing.T) {
+				t.Log(struck)
+				requireUnchangedOrMigrated(t, p, before)
+				requireUnchangedOrMigrated(t, crashed, before)
+			})
+		}
+		previous = struck
 	}
 }
 

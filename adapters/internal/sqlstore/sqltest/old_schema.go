@@ -96,6 +96,15 @@ func requireUnchangedOrMigrated(t *testing.T, p Place, before string) {
 	}
 }
 
+// clone returns a new place with a copy of each file in the folder of p.
+func (p Place) clone(t *testing.T) Place {
+	t.Helper()
+	cloned := NewPlace(t, p.opener)
+	must(t, os.Mkdir(filepath.Dir(cloned.path), 0o700))
+	must(t, os.CopyFS(filepath.Dir(cloned.path), os.DirFS(filepath.Dir(p.path))))
+	return cloned
+}
+
 // readOnce opens a store, reads from it and closes it.
 func (p Place) readOnce(t *testing.T) error {
 	t.Helper()

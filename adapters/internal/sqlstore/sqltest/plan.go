@@ -129,7 +129,11 @@ type statements struct {
 	texts map[string]bool
 }
 
+// add records a statement, unless it is a script of package schema, all of which begin with a comment.
 func (s *statements) add(text string) {
+	if strings.HasPrefix(text, "--") {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.texts[strings.TrimSpace(text)] = true

@@ -19,7 +19,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Rules: STO-6.8, STO-6.9
+// Rules: STO-6.10, STO-6.11
 func testUpgrade(t *testing.T, opener Opener) {
 	for version, parts := range map[int64]string{2: "failures", 3: "outbox failures", 4: "outbox times failures", 5: "outbox times lines failures"} {
 		p := oldSchemaPlace(t, opener, version)
@@ -42,7 +42,7 @@ func testUpgrade(t *testing.T, opener Opener) {
 	}
 }
 
-// Rules: STO-6.8
+// Rules: STO-6.10
 func testUpgradedSchemaIsFresh(t *testing.T, opener Opener) {
 	released := NewPlace(t, opener)
 	writeSchema2(t, released.path)
@@ -80,7 +80,7 @@ func testUpgradedSchemaIsFresh(t *testing.T, opener Opener) {
 	same(t, "the unlisted objects", places[len(places)-1].ask(t, unlisted), "")
 }
 
-// Rules: STO-6.9
+// Rules: STO-6.11
 func testUpgradeDamagedStates(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 2)
 	p.raw(t, "INSERT INTO lease VALUES (1, 1, 'bob', 0, 0, 2, 1), (1, 2, 'bob', 0, 0, 2, 1);"+
@@ -111,7 +111,7 @@ func testUpgradeDamagedStates(t *testing.T, opener Opener) {
 	same(t, "the pauses", p.ask(t, "SELECT SUM(paused) FROM subscription"), "2")
 }
 
-// Rules: STO-6.9
+// Rules: STO-6.11
 func testUpgradeManyStates(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 2)
 	p.raw(t, `
@@ -126,7 +126,7 @@ const oldPrompt = `
 INSERT INTO outbox_entry VALUES (5, 'ob_1', 'w', 's', 'pending', 1, '', 0, 0, 0, -62135596800000, 0, 0, -62135596800000, 1000000,
   -62135596800000, 0, '', '', '', '', '', '', '', '', 1, '', 'hello');`
 
-// Rules: STO-6.14
+// Rules: STO-6.16
 func testUpgradeBesideApplication(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 3)
 	p.raw(t, oldPrompt+`
@@ -169,7 +169,7 @@ func testUpgradeClash(t *testing.T, opener Opener) {
 	requirePending(t, p, before, p.readOnce(t), migration.Failed, "the table tundish_state, and needs that name; rename")
 }
 
-// Rules: STO-6.11
+// Rules: STO-6.13
 func testUpgradePolicy(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 4)
 	before := p.dumpAll(t)
@@ -203,7 +203,7 @@ func oldLaneLease(endsIn time.Duration) string {
 		time.Now().Add(endsIn).UnixMilli(), (2 * time.Hour).Milliseconds())
 }
 
-// Rules: STO-6.10
+// Rules: STO-6.12
 func testUpgradeLiveSend(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 3)
 	p.raw(t, oldPrompt+oldLaneLease(time.Hour))

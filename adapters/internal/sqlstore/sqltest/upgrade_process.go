@@ -64,17 +64,19 @@ func dieAtStep(ctx context.Context, opener Opener, path string) error {
 	return errors.Join(err, store.Leave())
 }
 
-// Rules: STO-6.8
+// Rules: STO-6.10
 func testUpgradeKilled(t *testing.T, opener Opener) {
 	stride := 1
 	if testing.Short() {
 		stride = 9
 	}
 
+	original := oldSchemaPlace(t, opener, 5)
+	before := original.dumpAll(t)
+
 	kills := 0
 	for step := 1; ; step += stride {
-		p := oldSchemaPlace(t, opener, 5)
-		before := p.dumpAll(t)
+		p := original.clone(t)
 		atStep := func(cmd *exec.Cmd) { cmd.Env = append(cmd.Env, fmt.Sprintf("%s=%d", stepVariable, step)) }
 		_, stderr, err := begin(t, "die at a step", p.path, atStep).end()
 		if strings.Contains(stderr, "code ") {
@@ -119,7 +121,7 @@ func migrateOnFullDisk(ctx context.Context, opener Opener, path string) error {
 	return errors.Join(refusal, closeErr, readErr, globErr)
 }
 
-// Rules: STO-6.8
+// Rules: STO-6.10
 func testUpgradeFullDisk(t *testing.T, opener Opener) {
 	p := oldSchemaPlace(t, opener, 2)
 	p.raw(t, "UPDATE item SET payload = json_quote(hex(zeroblob(60000))) WHERE id = 1") // the disk has 300 KiB
@@ -193,7 +195,7 @@ func readThroughCopy(t *testing.T, p Place, role string, change func(*exec.Cmd))
 	return stdout, stderr
 }
 
-// Rules: STO-6.12
+// Rules: STO-6.14
 func testReadOnlyOldFile(t *testing.T, opener Opener) {
 	needs(t, "file modes")
 	p := oldSchemaPlace(t, opener, 4)
@@ -209,7 +211,7 @@ func testReadOnlyOldFile(t *testing.T, opener Opener) {
 	}
 }
 
-// Rules: STO-6.12
+// Rules: STO-6.14
 func testMountedOldFile(t *testing.T, opener Opener) {
 	p, later := oldSchemaPlace(t, opener, 4), oldSchemaPlace(t, opener, 4)
 	later.raw(t, "DELETE FROM counter;"+oldState("cursor", 5, strings.Repeat("longer", 1000), 0))

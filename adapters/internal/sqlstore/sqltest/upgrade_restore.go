@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Rules: STO-6.13
+// Rules: STO-6.15
 func testBackupOfOldFile(t *testing.T, opener Opener) {
 	sending := oldSchemaPlace(t, opener, 5)
 	sending.raw(t, oldPrompt+oldLaneLease(time.Hour))
@@ -38,7 +38,7 @@ func testBackupOfOldFile(t *testing.T, opener Opener) {
 
 // testRestoreOldSchema restores backups that have fewer or more parts than the database. The lease in a backup
 // belongs to no running worker.
-// Rules: CARE-3.5, STO-6.10
+// Rules: CARE-3.5, STO-6.12
 func testRestoreOldSchema(t *testing.T, opener Opener) {
 	for version, parts := range map[int64]string{2: "lines failures", 4: "outbox times lines failures"} {
 		p, backup := NewPlace(t, opener), oldSchemaPlace(t, opener, version)
@@ -111,7 +111,7 @@ func testRestoreOverOldSchema(t *testing.T, opener Opener) {
 	}
 }
 
-// Rules: CARE-3.5, STO-6.8
+// Rules: CARE-3.5, STO-6.10
 func testCheckOfDamagedOldFile(t *testing.T, opener Opener) {
 	for want, damage := range oldDamage(t) {
 		p := oldSchemaPlace(t, opener, 4)
