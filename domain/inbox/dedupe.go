@@ -29,8 +29,8 @@ func (d Dedupe) HoldsFor(s Scheduled, now int64) bool {
 // ExtendedFor returns the record with an At that makes it last while its scheduled message s waits, and no longer.
 // For any other message, it returns the record unchanged.
 //
-// A record is stored in this form only once its first day is over. Until then it must have the time of its publish,
-// because release 0.14.0 ignores a record from the future.
+// A record is stored in this form only once its first day is over. Until then it keeps the time of its publish,
+// so that it lasts that day even if the message is released or cancelled sooner (TIME-5.1).
 func (d Dedupe) ExtendedFor(s Scheduled) Dedupe {
 	if d.isOf(s) {
 		d.At = s.At - DedupeLead

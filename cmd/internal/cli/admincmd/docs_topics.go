@@ -83,8 +83,8 @@ func topics() (all []guide) {
 	return all
 }
 
-// currentTopic returns today's name of a topic, which may be a file's name, or a former name that the docs of 0.13.0
-// promise.
+// currentTopic returns today's name of a topic, which may be a file's name, or a name that the docs of an earlier
+// release showed (CMD-0.18).
 func currentTopic(topic string) string {
 	name := strings.TrimPrefix(strings.TrimSuffix(topic, ".md"), "how-to-")
 	renamed := map[string]string{
