@@ -59,7 +59,8 @@ func (p *exportParser) parseSubscription(text []byte) error {
 	case line.Paused && !jobs.CanPause(rules):
 		return malformed("the subscription %s is paused, although it has no jobs", line.Name)
 	}
-	return p.sink.subscription(sub, bindings, line.Paused)
+	sub.Paused = line.Paused
+	return p.sink.subscription(sub, bindings)
 }
 
 func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
@@ -107,7 +108,7 @@ func (p *exportParser) canonicalPayload(queue string, payload []byte) ([]byte, e
 	return canonical, nil
 }
 
-// checkClaims validates the acks, leases and shown marks of an item, and sets their item ids.
+// checkClaims validates the acks, leases and shown marks of an item, and sets the fields that an export lacks.
 func (p *exportParser) checkClaims(line itemLine) error {
 	claimed := map[string]bool{} // subscriptions that have an ack or a lease
 	for i, a := range line.Acks {
@@ -237,6 +238,7 @@ func (p *exportParser) checkFailures(line itemLine) error {
 			return malformed("there is a failure in the subscription %q, but no lease", domain.Shorten(f.Subscription))
 		}
 		line.Failures[i] = inbox.Lease{Subscription: f.Subscription, Item: line.ID, Attempts: f.Attempt}.Failure(f.Error, f.At)
+		line.Failures[i].Number, line.Failures[i].Round = 1, 1 // an export has only the last error
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ const maxBlank = 1 << 20
 // importSink receives the validated lines of an export, in their order.
 type importSink interface {
 	header(headerLine) error
-	subscription(sub inbox.Subscription, bindings []inbox.Binding, paused bool) error
+	subscription(sub inbox.Subscription, bindings []inbox.Binding) error
 	limit(QueueLimit) error
 	item(context.Context, itemLine) error
 	dedupe(inbox.Dedupe) error

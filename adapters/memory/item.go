@@ -162,6 +162,7 @@ func (w writer) Remove(queue string, ids []int64) error {
 
 	w.acks.Remove(func(c claimKey) bool { return gone[c.item] })
 	w.removeLeases(func(c claimKey) bool { return gone[c.item] })
+	w.failures.Remove(func(c claimKey) bool { return gone[c.item] })
 	w.shown.Remove(func(key shownKey) bool { return gone[key.item] })
 	return nil
 }

@@ -68,6 +68,7 @@ func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Re
 // move returns sub and its bindings after a move to another queue. All positions are reset.
 func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Replacement {
 	r := Replacement{Subscription: NewSubscription(sub.Name, rules, newest), Moved: true}
+	r.Subscription.Paused = sub.Paused
 	for _, b := range bindings {
 		r.Bindings = append(r.Bindings, NewBinding(r.Subscription, b.Subscriber, newest))
 	}

@@ -1,23 +1,44 @@
 package inbox
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Failure records why an item's processing last failed in a subscription, as reported with a nack
-// or by a consumer's handler (ACK-4).
+// Failure records why one attempt to process an item did not succeed, as reported with a nack or by a consumer's
+// handler (ACK-4). The failures of an item in a subscription are its history, which is deleted with either of them.
+//
+// A history is divided into rounds. A round ends when the job starts afresh, as an unparked dead letter does.
 type Failure struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"-"`
 	Attempt      int64  `json:"attempt"`
 	At           int64  `json:"at"` // Unix seconds
 	Error        string `json:"error"`
+
+	Kind  FailureKind `json:"-"`
+	Owner string      `json:"-"` // the subscriber that held the lease; empty if that is unknown
+
+	// The store sets these fields: see [AppendFailure].
+	Number     int64 `json:"-"` // its place in the history, from 1
+	Round      int64 `json:"-"` // from 1; only rounds with a failure are counted
+	RoundEnded bool  `json:"-"` // the job has started afresh since
 }
 
-// FailurePrefix begins the names of the states that hold failures.
-const FailurePrefix = "failure/"
+// FailureKind says how an attempt ended.
+type FailureKind string
+
+// The values of FailureKind.
+const (
+	FailedWithError FailureKind = "error"     // a nack, or an error of the handler
+	Postponed       FailureKind = "postponed" // the handler asked to get the item again later
+	LeaseLost       FailureKind = "lost"      // the lease ran out without a result
+)
+
+// RecentFailures is how many of its latest failures a history keeps.
+const RecentFailures = 4
 
 const maxFailureBytes = 1024
 
@@ -31,11 +52,69 @@ func (l Lease) Failure(reason string, now int64) Failure {
 	if len(reason) > maxFailureBytes {
 		reason = domain.Truncate(reason, maxFailureBytes-len(cut)) + cut
 	}
-	return Failure{Subscription: l.Subscription, Item: l.Item, Attempt: l.Attempts, At: now, Error: reason}
+	return Failure{
+		Subscription: l.Subscription, Item: l.Item, Attempt: l.Attempts, At: now, Error: reason,
+		Kind: FailedWithError, Owner: l.Owner,
+	}
 }
 
-// MayHaveFailed reports whether the item may have been given back before, so that a [Failure] may
-// be stored for it.
+// AppendFailure returns a history with f added. history has the failures of f's item in its subscription, by number,
+// and is not modified. PostgreSQL's function tundish_add_failure repeats this rule (ACK-4.3).
+//
+// f gets the next number, and the current round. The result keeps the first failure, the first one of the current round,
+// and the last [RecentFailures]. Consecutive postponements share one record, which has the time of the first of them.
+func AppendFailure(history []Failure, f Failure) []Failure {
+	f.Number, f.Round, f.RoundEnded = 1, 1, false
+	if len(history) == 0 {
+		return []Failure{f}
+	}
+
+	last := history[len(history)-1]
+	f.Number, f.Round = last.Number+1, last.Round
+	switch {
+	case last.RoundEnded:
+		f.Round++
+	case last.Kind == Postponed && f.Kind == Postponed:
+		f.Number, f.At = last.Number, last.At
+		return slices.Concat(history[:len(history)-1], []Failure{f})
+	}
+
+	var kept []Failure
+	for i, old := range history {
+		isRecent := old.Number > f.Number-RecentFailures
+		beginsRound := i > 0 && old.Round == f.Round && history[i-1].Round != f.Round
+		if i == 0 || beginsRound || isRecent {
+			kept = append(kept, old)
+		}
+	}
+	return append(kept, f)
+}
+
+// LastErrors returns the last error of each lease's job in its current round, in the order of the leases. Jobs without
+// one are left out. failures has the histories of those jobs, each by number, and may include others (ACK-4).
+func LastErrors(leases []Lease, failures []Failure) []Failure {
+	type job struct {
+		subscription string
+		item         int64
+	}
+	last := map[job]Failure{}
+	for _, f := range failures {
+		if f.Kind == FailedWithError && !f.RoundEnded {
+			last[job{f.Subscription, f.Item}] = f
+		}
+	}
+
+	var found []Failure
+	for _, l := range leases {
+		if f, ok := last[job{l.Subscription, l.Item}]; ok {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// MayHaveFailed reports whether the item may have been given back before, so that its current round
+// may have a [Failure].
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
 // Continues reports whether the stored lease l is still the lease that a worker was granted,

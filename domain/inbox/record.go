@@ -36,6 +36,9 @@ type Subscription struct {
 	Scan       int64
 	Unreported Counts
 	LastError  string // the filter's last error under share one; empty if there is none
+	// Paused means that it gives out no jobs (SUB-9). A pause is not among the rules, because a worker replaces
+	// those when it starts.
+	Paused bool
 }
 
 // Span is a range of ids: After < id ≤ Through. It is empty if Through is 0.

@@ -16,6 +16,10 @@ type State struct {
 	ExpiresAt int64  // Unix seconds; 0 for never
 }
 
+// ReservedPrefix begins the names of some states that tundish keeps for itself, such as the record of a queue's spared
+// items. Publishers cannot use it. Existing databases hold these names, so its spelling must stay.
+const ReservedPrefix = "failure/"
+
 // Limits of a state.
 const (
 	MaxStateBytes     = 1 << 20
@@ -35,8 +39,8 @@ func CheckState(name string) error {
 	case name == "" || len(name) > maxStateNameBytes || domain.Escape(name) != name:
 		return domain.Invalidf(fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", maxStateNameBytes),
 			"the state name %q is not valid", domain.Shorten(name))
-	case strings.HasPrefix(name, FailurePrefix):
-		return domain.Invalidf("choose another prefix", "the state name %q is reserved for the errors of items", domain.Shorten(name))
+	case strings.HasPrefix(name, ReservedPrefix):
+		return domain.Invalidf("choose another prefix", "the state name %q is reserved for tundish's own records", domain.Shorten(name))
 	case strings.HasPrefix(name, LimitsPrefix):
 		return domain.Invalidf("choose another prefix", "the state name %q is reserved for retention limits", domain.Shorten(name))
 	}

@@ -12,7 +12,7 @@ import (
 // knows the time zone.
 func (f Facts) explain(d Delivery) string {
 	text := f.explainState(d)
-	if f.IsPaused && (d.State == Waiting || d.State == Retrying) {
+	if IsPaused(f.Subscription) && (d.State == Waiting || d.State == Retrying) {
 		text += " The subscription is paused."
 	}
 	if d.State == Retrying && f.ExpiresBeforeRetry() {

@@ -2,10 +2,15 @@ package jobs
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// PausePrefix and a subscription name the state that exists while that is paused (SUB-9). A pause is not among
-// the subscription's rules, because a worker replaces those when it starts. Publishers cannot use this prefix,
-// and it cannot collide with the name of a failure, because no subscription's name has a slash.
-const PausePrefix = inbox.FailurePrefix + "paused/"
+// IsPaused reports whether a subscription gives out no jobs because it was paused (SUB-9).
+func IsPaused(sub inbox.Subscription) bool { return sub.Paused && CanPause(sub.Rules) }
+
+// KeepsPause reports whether a subscription is still paused after a change to new rules. A pause ends when the
+// subscription stops leasing its items. It survives the repair of rules that could not be used (SUB-9).
+func KeepsPause(sub inbox.Subscription, rules inbox.Rules) bool {
+	hadJobs := sub.Broken != "" || CanPause(sub.Rules)
+	return sub.Paused && hadJobs && CanPause(rules)
+}
 
 // CanPause reports whether a subscription with these rules can be paused: it leases its items, and they are
 // not somebody's messages.

@@ -63,7 +63,6 @@ type Facts struct {
 	LastError    string       // of the last attempt that gave a reason
 	KeyHolder    int64        // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
 	Filter       FilterOutcome
-	IsPaused     bool // the subscription is
 	Now          int64
 }
 

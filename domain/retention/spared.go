@@ -14,10 +14,8 @@ const (
 	SparedRecordSeconds = 24 * 60 * 60     // the longest life of a [Spared] record
 	SparedSlack         = 1000             // items; a small record is not worth renewing
 
-	// SparedPrefix and a queue name the state that stores its [Spared] record. The name begins with
-	// [inbox.FailurePrefix], because publishers cannot use that prefix for their own states. It cannot
-	// collide with the name of a failure, because no subscription's name has a slash.
-	SparedPrefix = inbox.FailurePrefix + "spared/"
+	// SparedPrefix and a queue name the state that stores its [Spared] record.
+	SparedPrefix = inbox.ReservedPrefix + "spared/"
 )
 
 // Spares reports whether the lease's item is a dead letter whose last attempt ended at most a week

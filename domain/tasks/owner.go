@@ -10,9 +10,8 @@ import (
 )
 
 const (
-	// OwnerPrefix and a queue's name make the name of the state that stores its Owner. As with a pause, the prefix
-	// is one that publishers cannot use.
-	OwnerPrefix = inbox.FailurePrefix + "tasks/"
+	// OwnerPrefix and a queue's name make the name of the state that stores its Owner.
+	OwnerPrefix = inbox.ReservedPrefix + "tasks/"
 	// LimitOwner owns the remembered limit that keeps all jobs of a file (TASK-2.2).
 	LimitOwner = "tundish work --file"
 

@@ -11,7 +11,7 @@ import (
 )
 
 // dump returns everything that a reader knows about some queues, the subscriptions, and
-// their acks and leases, as lines. It calls every method, and begins each line with its name.
+// their acks, leases and failures, as lines. It calls every method, and begins each line with its name.
 func dump(r storage.Reader, queues ...string) string {
 	d := &dumper{r: r}
 	d.line("Queues", list(one(r.Queues())))
@@ -40,6 +40,7 @@ func dump(r storage.Reader, queues ...string) string {
 	d.line("Claims", one(r.Claims()))
 	d.line("Acks", list(one(r.Acks(d.items))))
 	d.line("LeasesOn", list(one(r.LeasesOn(d.items))))
+	d.line("Failures", joined(one(r.Failures(d.items)), failureLine))
 	return strings.Join(d.lines, "\n")
 }
 
@@ -117,6 +118,9 @@ func joined[T any](rows []T, line func(T) string) string {
 }
 
 func itemLine(item inbox.Item) string { return written(&item) }
+
+// failureLine shows all fields of a failure. Its JSON has only some.
+func failureLine(f inbox.Failure) string { return fmt.Sprintf("%#v", f) }
 
 // written returns a value as one line.
 func written(value any) string {

@@ -12,7 +12,6 @@ import (
 func remoteTopics() []topic {
 	return []topic{
 		{"bindings of two subscribers are listed together", testBoundByBoth},
-		{"states are read together", testStatesNamed},
 		{"the readers of a queue come with their bindings", testReaders},
 		{"subscriptions with exhausted leases are found together", testExhausted},
 	}
@@ -58,22 +57,6 @@ func testBoundByBoth(t *testing.T, f Factory) {
 		join(w, "a", "r", "w")
 		join(w, "c", "r", "v")
 	}, check)
-}
-
-func testStatesNamed(t *testing.T, f Factory) {
-	states := []inbox.State{
-		{Name: "NULL", Version: 1, Data: []byte("1")}, {Name: `a,"{\`, Version: 2, Data: []byte("2")}, {Name: "b", Version: 3, Data: []byte("3")},
-	}
-	newRemoteSite(t, f).updateAndCheck(func(w storage.Writer) {
-		for _, state := range states {
-			done(w.PutState(state))
-		}
-	}, func(r storage.Reader) {
-		got := one(r.Remote().StatesNamed([]string{states[1].Name, "absent", "NULL", "NULL"}))
-		slices.SortFunc(got, func(a, b inbox.State) int { return strings.Compare(a.Name, b.Name) })
-		same(t, "states", got, states[:2])
-		same(t, "no names", one(r.Remote().StatesNamed(nil)), nil)
-	})
 }
 
 func testReaders(t *testing.T, f Factory) {

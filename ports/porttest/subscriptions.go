@@ -173,11 +173,16 @@ func testBroken(t *testing.T, f Factory) {
 		progress := want
 		progress.Rules = inbox.DefaultRules("q")
 		done(w.PutProgress(progress))
+		want.Paused = true
+		done(w.SetPaused("b", true))
 	})
 	s.reopen()
 	s.view(func(r storage.Reader) { checkBroken(t, r, want) })
 
-	s.update(func(w storage.Writer) { done(w.PutSubscription(view("b", "q"))) })
+	s.update(func(w storage.Writer) {
+		done(w.SetPaused("b", false))
+		done(w.PutSubscription(view("b", "q")))
+	})
 	s.view(func(r storage.Reader) {
 		same(t, "repaired", found(r.Subscription("b")), new(view("b", "q")))
 	})

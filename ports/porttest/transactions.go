@@ -98,6 +98,7 @@ func furnish(w storage.Writer) {
 	join(w, "s", "q", "v", "w")
 	done(w.PutAck(ack("s", 1, "w")))
 	done(w.PutLease(lease("s", 2, "w")))
+	addFailure(w, firstFailure("s", 2))
 	done(w.MarkShown("s", "v", []int64{3, 4}))
 	done(w.PutDedupe(inbox.Dedupe{Queue: "q", ID: "d", Item: 1, At: noon}))
 	one(w.NextPull("w", noon))
@@ -128,6 +129,9 @@ func changes() []namedChange {
 		{"PutLease", func(w storage.Writer) { done(w.PutLease(lease("s", 3, "v"))) }},
 		{"Park", func(w storage.Writer) { one(w.Park("s", storage.LeaseQuery{})) }},
 		{"RemoveLeases", func(w storage.Writer) { done(w.RemoveLeases("s", storage.LeaseQuery{})) }},
+		{"AddFailure", func(w storage.Writer) { addFailure(w, firstFailure("s", 2)) }},
+		{"EndRound", func(w storage.Writer) { done(w.EndRound("s", []int64{2})) }},
+		{"SetPaused", func(w storage.Writer) { done(w.SetPaused("s", true)) }},
 		{"ResetClaims", func(w storage.Writer) { done(w.ResetClaims("s")) }},
 		{"PutDedupe", func(w storage.Writer) { done(w.PutDedupe(inbox.Dedupe{Queue: "q", ID: "e", Item: 2, At: noon})) }},
 		{"ForgetDedupes", func(w storage.Writer) { done(w.ForgetDedupes(noon+1, 9)) }},

@@ -70,6 +70,7 @@
 //	Binding        Subscription, Subscriber         its subscription
 //	Ack            Subscription, Item               its item or its subscription
 //	Lease          Subscription, Item               its item or its subscription, and by an ack
+//	Failure        Item, Subscription, Number       its item or its subscription
 //	Shown          Subscription, Subscriber, Item   its item or its binding, and by an ack
 //	Dedupe         Queue, ID
 //	Scheduled      Number
@@ -95,6 +96,7 @@
 //	the name of a queue, a key, a dedupe id                 255 bytes of UTF-8
 //	the name of a subscription or a subscriber              64 bytes
 //	the note of an ack                                      4096 bytes
+//	the error of a failure                                  1 KiB
 //	the name of a state; its data                           1024 bytes; 1 MiB
 //	a workspace, a session, a user, a client's message id   255 bytes of UTF-8
 //	the text of a prompt; its model; its last error         100 KiB; 16 KiB; 1 KiB
@@ -105,7 +107,7 @@
 //
 // Slices have the order that the method's comment describes. If nothing is found, the result is empty, and there is
 // no error. A store shares no memory with its caller: it copies the payloads, keys and data that it keeps or returns.
-// Acks, LeasesOn and ShownOn may get unknown or repeated ids, which add nothing to the result.
+// Acks, Failures, LeasesOn and ShownOn may get unknown or repeated ids, which add nothing to the result.
 //
 // Errors are *[domain.Error] values with a fitting code, such as Busy, Full, ReadOnly or Corrupt. If a context has
 // ended, the code is Deadline, and Err is its [context.Cause]. A call that breaks a condition of its comment fails

@@ -45,8 +45,8 @@ type ItemWriter interface {
 	// InsertAll stores several items of one queue, and returns their ids in order. It
 	// is faster than several calls of Insert.
 	InsertAll(items []inbox.Item) ([]int64, error)
-	// Remove deletes items of a queue with their acks, leases and shown marks. It
-	// ignores ids that do not exist, or belong to another queue.
+	// Remove deletes items of a queue with their acks, leases, shown marks and failures.
+	// It ignores ids that do not exist, or belong to another queue.
 	Remove(queue string, ids []int64) error
 }
 

@@ -86,7 +86,7 @@ type Prospect struct {
 	HasDue    bool  // scheduled messages of the queue are due
 	HasNew    bool  // the queue has had items after Position
 	HasRetry  bool  // a lease has ended; it is read only without HasNew
-	IsPaused  bool  // it is read only with HasNew or HasRetry
+	IsPaused  bool  // a store need not read it without HasNew or HasRetry
 }
 
 // OptimisticTurn is a request to store a consumer's results and renewals, and to lease items. Its
@@ -98,12 +98,11 @@ type OptimisticTurn struct {
 	Rules inbox.Rules
 	Grant inbox.Lease // each new lease, except for its item and its attempts
 
-	Held          []inbox.Lease // each is replaced by an ack or by another lease
-	Acked         []int64
-	Notes         []string // one for each of Acked, or nil if none has a note
-	Put           []inbox.Lease
-	States        []inbox.State // they get the version 1, and never expire
-	RemovedStates []string
+	Held     []inbox.Lease // each is replaced by an ack or by another lease
+	Acked    []int64
+	Notes    []string // one for each of Acked, or nil if none has a note
+	Put      []inbox.Lease
+	Failures []inbox.Failure // for [FailureWriter.AddFailure]; they belong to different items of Held, and have no Number
 
 	Wanted       int   // the most items to lease
 	RetriesFirst bool  // or else new items go first

@@ -89,17 +89,6 @@ func Upcoming(r storage.Reader, subscription, subscriber string, n int, leased [
 	return u, nil
 }
 
-// StatesNamed returns those of the states that exist, in any order.
-func StatesNamed(r storage.Reader, names []string) ([]inbox.State, error) {
-	if server := r.Remote(); server != nil && len(names) > 0 {
-		return server.StatesNamed(names)
-	}
-	return readEach(names, func(name string) (inbox.State, bool, error) {
-		state, err := r.State(name)
-		return state, state.Version != 0, err
-	})
-}
-
 // MayBeExhausted is like Exhausted, but may name further subscriptions of attempts.
 func MayBeExhausted(r storage.Reader, attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error) {
 	if server := r.Remote(); server != nil && len(attempts) > 0 {

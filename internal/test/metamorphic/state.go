@@ -39,6 +39,9 @@ func (d *doing) state(ctx context.Context) error {
 		if err := d.fact("acks", append([]inbox.Ack{}, acks...), err); err != nil {
 			return err
 		}
+		if err := d.failures(r, items); err != nil {
+			return err
+		}
 		if err := r.Scheduled(storage.ScheduleQuery{}, func(m inbox.Scheduled) (bool, error) {
 			return true, d.fact("scheduled", m, nil)
 		}); err != nil {
@@ -127,6 +130,17 @@ func (d *doing) subscription(r storage.Reader, sub inbox.Subscription) error {
 
 	claimed, err := r.Claimed(sub.Name, 0, 0)
 	return d.fact("claimed", append([]int64{}, claimed...), err)
+}
+
+func (d *doing) failures(r storage.Reader, items []int64) error {
+	failures, err := r.Failures(items)
+	if err != nil {
+		return err
+	}
+	for _, f := range failures {
+		d.note("failure: %+v", f) // its JSON lacks most fields
+	}
+	return nil
 }
 
 // dedupes looks for the publishers' ids that programs use, in their queues.

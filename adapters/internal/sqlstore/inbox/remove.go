@@ -26,6 +26,9 @@ WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queu
 	if w.tx.Has(schema.Times) {
 		tables = append(tables, "note", "expiry")
 	}
+	if w.tx.Has(schema.Failures) {
+		tables = append(tables, "tundish_failure")
+	}
 	for _, table := range tables {
 		// The table usually has no rows for these items, and a query is cheaper than a DELETE.
 		some, err := w.hasRowsInRange(table, existing)
