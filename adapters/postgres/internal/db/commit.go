@@ -9,7 +9,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -26,6 +25,9 @@ const (
 	// may have been deleted, so it does not prove that the commit failed.
 	tokenMargin = 10 * time.Minute
 )
+
+// deleteTokens deletes tokens below $1, but only 4,096, since a caller waits for it.
+const deleteTokens = "DELETE FROM token WHERE ctid = ANY(ARRAY(SELECT ctid FROM token WHERE id < $1 ORDER BY id LIMIT 4096 FOR UPDATE SKIP LOCKED))"
 
 // newToken returns a token for a transaction that began at the given Unix microsecond.
 func newToken(begun int64) int64 {
@@ -55,7 +57,7 @@ func (t *Tx) commit() error {
 		t.queued.Queue("INSERT INTO token (id) VALUES ($1)", token)
 	}
 	if oldest := cleanupBound(token, t.begun); oldest != nil {
-		t.queued.Queue(unversioned.DeleteTokens("$1"), *oldest)
+		t.queued.Queue(deleteTokens, *oldest)
 	}
 	if t.hasSynchronousStandby {
 		t.queued.Queue("SET LOCAL client_min_messages = warning") // see errNotReplicated

@@ -10,6 +10,12 @@ import (
 const bindingColumns = `b.subscription, b.subscriber, b.position, b.next_at, b.last_pull,
   b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through`
 
+// allBindings selects the same columns as the SQL function tundish_bindings, for a [boundRow].
+const allBindings = `
+SELECT ` + subscriptionColumns + `, ` + bindingColumns + `,
+  COALESCE((SELECT q.newest FROM queue AS q WHERE q.name = s.queue), 0)
+FROM binding AS b JOIN subscription AS s ON s.name = b.subscription`
+
 func bindingDest(b *inbox.Binding) []any {
 	return []any{
 		&b.Subscription, &b.Subscriber, &b.Position, &b.NextAt, &b.LastPull,
@@ -30,8 +36,8 @@ func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 // BoundByBoth implements [storage.Remote], in at most one round trip.
 func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, error) {
 	r.facts.lastLookup = &Lookup{all: true, subscriber: second, firstSubscriber: first}
-	ofFirst := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}, functions: r.facts.functions}
-	ofSecond := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, functions: r.facts.functions, earlier: ofFirst}
+	ofFirst := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}}
+	ofSecond := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, earlier: ofFirst}
 
 	cached := r.facts.prefetched
 	havePair := cached != nil && cached.earlier != nil && !r.tx.Changed()
@@ -43,7 +49,6 @@ func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, er
 		var row boundRow
 		var found []inbox.BoundSubscription
 		err := r.tx.Rows(row.dest(), func() { found = append(found, row.parse()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
-		r.facts.hasUnreadJobs = hasUnreadJobs(found)
 		return found, err
 	}
 	const withItems = true
@@ -79,7 +84,7 @@ func (r Reader) Bindings(subscription string) ([]inbox.Binding, error) {
 
 // PutBinding implements [storage.BindingWriter].
 func (w Writer) PutBinding(b inbox.Binding) error {
-	return w.tx.Call("put_binding",
+	return w.tx.Call("tundish_put_binding",
 		b.Subscription, b.Subscriber, b.Position, b.NextAt, b.LastPull,
 		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, db.Storable(b.LastError), b.Judged.After, b.Judged.Through)
 }
@@ -100,5 +105,5 @@ func (r Reader) LastDelivery(subscriber string) (int64, error) {
 func (w Writer) NextPull(subscriber string, at int64) (int64, error) {
 	w.facts.last.Pull++
 	w.facts.countersChanged = true
-	return w.facts.last.Pull, w.tx.Call("next_pull", subscriber, at)
+	return w.facts.last.Pull, w.tx.Call("tundish_next_pull", subscriber, at)
 }

@@ -37,7 +37,7 @@ func (r Reader) prefetchAcks(subscription string, item int64) error {
 	var ack inbox.Ack
 	next := rowRange[inbox.Ack]{after: item - 1, through: math.MaxInt64}
 	err := r.tx.Rows(ackDest(&ack), func() { next.add(ack.Item, ack, len(next.rows) < acksPerRefill) },
-		"SELECT * FROM ack WHERE subscription = ANY(ARRAY[$1::text]) AND item >= $2 ORDER BY subscription, item"+hiddenLimit("$3"),
+		"SELECT "+ackColumns+" FROM ack WHERE subscription = ANY(ARRAY[$1::text]) AND item >= $2 ORDER BY subscription, item"+hiddenLimit("$3"),
 		subscription, item, acksPerRefill+1)
 	known[subscription] = next
 	return err
@@ -45,13 +45,15 @@ func (r Reader) prefetchAcks(subscription string, item int64) error {
 
 // Acks implements [storage.AckReader].
 func (r Reader) Acks(items []int64) ([]inbox.Ack, error) {
-	return r.acks("WHERE item = ANY($1) AND item <> 0", items) // the rows with item 0 are states
+	return r.acks("WHERE item = ANY($1)", items)
 }
+
+const ackColumns = "subscription, item, owner, at, note"
 
 func ackDest(a *inbox.Ack) []any { return []any{&a.Subscription, &a.Item, &a.Owner, &a.At, &a.Note} }
 
 func (r Reader) acks(where string, args ...any) ([]inbox.Ack, error) {
-	return db.Collect(r.tx, ackDest, "SELECT subscription, item, owner, at, note FROM ack "+where+" ORDER BY item, subscription", args...)
+	return db.Collect(r.tx, ackDest, "SELECT "+ackColumns+" FROM ack "+where+" ORDER BY item, subscription", args...)
 }
 
 // Claimed implements [storage.AckReader].
@@ -83,7 +85,7 @@ func (r Reader) ShownTo(subscription, subscriber string, through int64) ([]int64
 }
 
 func (w Writer) putAck(a inbox.Ack) error {
-	return w.tx.Call("put_ack", a.Subscription, a.Item, a.Owner, a.At, a.Note)
+	return w.tx.Call("tundish_put_ack", a.Subscription, a.Item, a.Owner, a.At, a.Note)
 }
 
 // MarkShown implements [storage.ClaimWriter].
@@ -91,8 +93,7 @@ func (w Writer) MarkShown(subscription, subscriber string, items []int64) error 
 	if len(items) == 0 {
 		return nil
 	}
-	return w.tx.Call("mark_shown",
-		subscription, subscriber, items)
+	return w.tx.Call("tundish_mark_shown", subscription, subscriber, items)
 }
 
 // Unmark implements [storage.ClaimWriter].

@@ -2,7 +2,6 @@ package inbox
 
 import (
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -22,7 +21,17 @@ ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded
 		d.Queue, d.ID, d.Item, d.Scheduled, d.At)
 }
 
-// ForgetDedupes implements [storage.DedupeWriter].
+// ForgetDedupes implements [storage.DedupeWriter]. Few records are extended, so it deletes all outdated ones, and puts
+// those back. The subquery repeats [inbox.Dedupe.ExtendedFor], and its IS TRUE keeps the planner from using an index on
+// the queue. The SQL function tundish_publish has the same statement.
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	return w.tx.Later(unversioned.ForgetDedupes("$1", "$2"), before, limit)
+	return w.tx.Later(`
+WITH d AS (
+  DELETE FROM dedupe WHERE ctid = ANY(ARRAY(SELECT ctid FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2))
+  RETURNING queue, id, item, scheduled)
+INSERT INTO dedupe (queue, id, item, scheduled, at)
+SELECT d.*, extended.at FROM d, LATERAL (
+  SELECT s.at - $3::bigint AS at FROM scheduled AS s
+  WHERE d.scheduled <> 0 AND s.number = d.scheduled AND (s.queue = d.queue AND s.dedupe = d.id) IS TRUE LIMIT 1) AS extended
+WHERE d.scheduled <> 0 AND extended.at >= $1`, before, limit, int64(inbox.DedupeLead))
 }

@@ -26,15 +26,7 @@ type facts struct {
 	// the state that stores them. It is nil if they are unknown.
 	limits map[string]inbox.State
 
-	pauses        map[string]inbox.State // see [Reader.knownPauses]
-	hasUnreadJobs bool                   // one of the bindings that were read last has some
-	isSnapshot    bool                   // the transaction only reads
-
-	hasLines     bool // the schema has the objects of linesSchema
-	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
-	hasFunctions bool // the functions of package unversioned are known to exist
-
-	functions optionalFunctions
+	hasLines bool // the schema has the objects for order by key
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last
@@ -46,10 +38,21 @@ type facts struct {
 type queueCounts struct{ kept, newest int64 }
 
 // maxQueues is the number of queues whose counts are read in a transaction's first round trip.
-// unversioned.Facts reads one more, to show whether there are others.
+// tundish_facts reads one more, to show whether there are others.
 const maxQueues = 50
 
-// These are the columns of unversioned.Facts.
+// plainFacts selects the same as the SQL function tundish_facts, for a transaction that calls no functions.
+const plainFacts = `
+SELECT c.commits, c.item, c.pull, c.scheduled,
+  (SELECT at FROM scheduled ORDER BY at LIMIT 1),
+  (SELECT made FROM scheduled WHERE delayed ORDER BY made DESC LIMIT 1),
+  (SELECT expires FROM item WHERE expires IS NOT NULL ORDER BY expires LIMIT 1),
+  q.name, q.kept, q.newest
+FROM counter AS c LEFT JOIN (
+  SELECT name, kept, newest FROM (SELECT * FROM queue ORDER BY name LIMIT 1000) AS found ORDER BY newest DESC LIMIT 50 /* maxQueues */ + 1) AS q ON true
+WHERE c.one`
+
+// These are the columns of tundish_facts.
 const (
 	commitsColumn = iota
 	lastItemColumn
@@ -63,7 +66,7 @@ const (
 	queueNewestColumn
 )
 
-// newFacts parses the rows of unversioned.Facts. There is a row for each queue, or a single row without a
+// newFacts parses the rows of tundish_facts. There is a row for each queue, or a single row without a
 // queue if there is none. Without any rows, the inbox does not exist.
 func newFacts(rows []db.Row) *facts {
 	f := &facts{earliestDue: math.MaxInt64, latestMade: math.MinInt64, earliestExpiry: math.MaxInt64, queues: map[string]queueCounts{}, allQueuesKnown: true}

@@ -11,12 +11,12 @@ SELECT c.commits, c.item, c.pull, c.scheduled,
   q.name, q.kept, q.newest
 FROM counter AS c LEFT JOIN (
   SELECT name, kept, newest FROM (SELECT * FROM queue LIMIT 1000) AS found ORDER BY newest DESC LIMIT 51) AS q ON true`
-	allBindings = `
+	oldBindings = `
 SELECT s.name, s.queue, s.rules, s.scan, s.dropped, s.errors, s.parked, s.last_error,
   b.subscription, b.subscriber, b.position, b.next_at, b.last_pull, b.dropped, b.errors, b.parked, b.last_error,
   b.judged_after, b.judged_through, COALESCE((SELECT q.newest FROM queue AS q WHERE q.name = s.queue), 0)
 FROM binding AS b JOIN subscription AS s ON s.name = b.subscription`
-	bindingsQuery = allBindings + `
+	bindingsQuery = oldBindings + `
 WHERE b.subscriber = $2 AND ($1::text IS NULL OR b.subscription = $1) ORDER BY s.name`
 )
 

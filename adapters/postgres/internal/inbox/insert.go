@@ -58,7 +58,7 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	w.facts.last.Item = max(w.facts.last.Item, ids[n-1]) // an import may have raised it further
 	w.facts.countersChanged = true
 	w.facts.recordInserts(queue, int64(n), ids[n-1])
-	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, nullable.Array(expires), nullable.Array(keys), payloads)
+	return w.tx.Call("tundish_insert_items", queue, ids[n-1], ids, created, nullable.Array(expires), nullable.Array(keys), payloads)
 }
 
 // Remove implements [storage.ItemWriter]. Each condition is written so that only one index fits it.
@@ -72,7 +72,8 @@ func (w Writer) Remove(queue string, ids []int64) error {
 WITH i AS (DELETE FROM item WHERE ctid = ANY(ARRAY(SELECT ctid FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE ORDER BY id)) RETURNING id),
   a AS (DELETE FROM ack WHERE item = ANY(ARRAY(SELECT id FROM i))),
   l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(SELECT ctid FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item))),
-  s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
+  s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i))),
+  f AS (DELETE FROM tundish_failure WHERE ctid = ANY(ARRAY(SELECT ctid FROM tundish_failure WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
   newest = COALESCE((SELECT id FROM item WHERE queue = ANY(ARRAY[$1::text]) AND id <> ALL($2) ORDER BY queue DESC, id DESC LIMIT 1), 0)
 WHERE name = $1`, queue, ids), w.tx.Later(sortsOn))

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -146,12 +145,12 @@ func (r Reader) FirstSince(queue string, since int64) (int64, error) {
 	return r.queryNumber("SELECT COALESCE(min(id + 0), 0) FROM item WHERE queue = $1 AND created >= $2", queue, since)
 }
 
-// Expired implements [storage.ItemReader].
+// Expired implements [storage.ItemReader]. With the "+ 0", only the index that begins with the queue fits (PG-6.13).
 func (r Reader) Expired(queue string, at int64, limit int) ([]int64, error) {
 	if r.facts.earliestExpiry > at {
 		return nil, nil
 	}
-	return r.queryIDsByIndex(unversioned.SearchExpired("$1", "$2", "(SELECT $3::bigint)"), queue, at, sqlLimit(limit))
+	return r.queryIDsByIndex("SELECT id FROM item WHERE queue = $1 AND expires + 0 <= $2 ORDER BY expires + 0, id"+hiddenLimit("$3"), queue, at, sqlLimit(limit))
 }
 
 // Expiries implements [storage.ItemReader]. With IS NOT NULL, the server might read the whole index of expiry times.

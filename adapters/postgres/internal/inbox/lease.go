@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -72,12 +71,14 @@ func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	return c
 }
 
+const leaseColumns = "subscription, item, owner, granted, until, attempts, parked"
+
 func leaseDest(l *inbox.Lease) []any {
 	return []any{&l.Subscription, &l.Item, &l.Owner, &l.Granted, &l.Until, &l.Attempts, &l.Parked}
 }
 
 func (r Reader) queryLeases(rest string, args ...any) ([]inbox.Lease, error) {
-	return db.Collect(r.tx, leaseDest, "SELECT subscription, item, owner, granted, until, attempts, parked FROM lease"+rest, args...)
+	return db.Collect(r.tx, leaseDest, "SELECT "+leaseColumns+" FROM lease"+rest, args...)
 }
 
 // Lease implements [storage.LeaseReader].
@@ -113,7 +114,7 @@ const firstLeases = 2000
 // have ended, but then the shortcut usually finds enough of them.
 func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	return db.Collect(r.tx, leaseDest, `
-SELECT * FROM (SELECT * FROM lease WHERE subscription = ANY(ARRAY[$1::text]) ORDER BY subscription, item`+hiddenLimit("$6")+`) AS first
+SELECT `+leaseColumns+` FROM (SELECT * FROM lease WHERE subscription = ANY(ARRAY[$1::text]) ORDER BY subscription, item`+hiddenLimit("$6")+`) AS first
 WHERE NOT parked AND (until <= $2 OR granted > $3) AND ($4::bigint = 0 OR attempts < $4) ORDER BY subscription, item LIMIT $5`,
 		subscription, query.Ended.UntilAtMost, query.Ended.GrantedAfter, query.BelowAttempts, query.Limit, firstLeases)
 }
@@ -124,17 +125,11 @@ func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit 
 	if found, known := r.prefetchedLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
 		return found, nil
 	}
-	var lease inbox.Lease
-	var leases []inbox.Lease
 	query := `
-(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item` + hiddenLimit("$4") + `)
+(SELECT ` + leaseColumns + ` FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item` + hiddenLimit("$4") + `)
 UNION ALL
-(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted` + hiddenLimit("$4") + ")"
-	err := r.askWithPauses(r.facts.hasUnreadJobs, db.Question{
-		SQL: query, Args: []any{subscription, ended.UntilAtMost, ended.GrantedAfter, limit},
-		Dest: leaseDest(&lease), Next: func() { leases = append(leases, lease) },
-	})
-	return leases, err
+(SELECT ` + leaseColumns + ` FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted` + hiddenLimit("$4") + ")"
+	return db.Collect(r.tx, leaseDest, query, subscription, ended.UntilAtMost, ended.GrantedAfter, limit)
 }
 
 // CountLeases implements [storage.LeaseReader].
@@ -143,21 +138,18 @@ func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 		return int64(len(found)), nil
 	}
 	c := leaseConditions(subscription, query)
-	var count int64
-	precedesRetries := query.MinAttempts > 0 // a pull that has found ended leases first counts the exhausted ones
-	err := r.askWithPauses(precedesRetries, db.Question{SQL: "SELECT count(*) FROM lease" + c.String(), Args: c.args, Dest: []any{&count}, Next: func() {}})
-	return count, err
+	return r.queryNumber("SELECT count(*) FROM lease"+c.String(), c.args...)
 }
+
+const leasesOn = "SELECT * FROM tundish_leases_on($1)"
 
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	return db.Collect(r.tx, leaseDest, unversioned.LeasesOn, items)
+	return db.Collect(r.tx, leaseDest, leasesOn, items)
 }
 
 func (w Writer) putLease(l inbox.Lease) error {
-	w.facts.wantsIndexes = true
-	return w.tx.Call("put_lease",
-		l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
+	return w.tx.Call("tundish_put_lease", l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
 }
 
 // Park implements [storage.LeaseWriter].

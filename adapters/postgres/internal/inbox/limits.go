@@ -12,18 +12,6 @@ import (
 // transaction. The zero value is ready for use.
 type LimitsCache struct {
 	last atomic.Pointer[cachedLimits]
-
-	// The next fields are about the optional indexes and SQL functions of package unversioned. They
-	// are here because the cache is the only argument of [Update] that outlives a call.
-	creationTried atomic.Int64 // the Unix minute of the last attempt to create them
-	hasFunctions  atomic.Bool  // the last transaction found that the functions exist
-}
-
-// creationDue reports whether it is time for another attempt to create the optional indexes and SQL
-// functions of package unversioned. It returns true once per minute.
-func (c *LimitsCache) creationDue() bool {
-	minute := time.Now().Unix() / 60
-	return c.creationTried.Swap(minute) != minute
 }
 
 // cachedLimits is a snapshot of the remembered limits. It is not modified once it is in the cache.

@@ -8,25 +8,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-func stateKeys(names []string) []string {
-	keys := make([]string, len(names))
-	for i, name := range names {
-		keys[i] = stateKey(name)
-	}
-	return keys
-}
-
-// StatesNamed implements [storage.Remote].
-func (r Reader) StatesNamed(names []string) ([]inbox.State, error) {
-	return db.Collect(r.tx, stateDest, stateQuery+"subscription = ANY($1)", stateKeys(names))
-}
-
 // Readers implements [storage.Remote].
 func (r Reader) Readers(queue string) (readers []inbox.QueueReader, err error) {
 	var sub subscriptionRow
 	var bound boundRow
 	bindings := map[string][]inbox.Binding{}
-	err = r.askWithPauses(r.facts.isSnapshot, db.Question{
+	err = r.tx.Ask(db.Question{
 		SQL: allBindings + " WHERE s.queue = $1 ORDER BY b.subscriber", Args: []any{queue}, Dest: bound.dest(),
 		Next: func() {
 			binding := bound.parse().Binding

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -48,17 +47,14 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 		payload = "NULL::bytea AS payload"
 	}
 
-	var c *conditions
-	search := func(condition, at string) string {
-		c = r.scheduleConditions(query, last, at)
-		c.add(condition)
-		c.add(at + " IS NOT NULL") // the condition of DueIndex
-		return fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number LIMIT %d", payload, c, at, size)
-	}
-	rows := search("true", "at")
+	// With the "+ 0", only the index that begins with the queue fits (PG-6.13).
+	at := "at"
 	if query.Queue != "" {
-		rows = unversioned.EitherSearch(unversioned.DueIndex, "at", search)
+		at = "at + 0"
 	}
+	c := r.scheduleConditions(query, last, at)
+	c.add(at + " IS NOT NULL") // the condition of that index
+	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number LIMIT %d", payload, c, at, size)
 
 	if query.HeadsOnly {
 		return db.Collect(r.tx, scheduledDest, rows, c.args...)

@@ -67,10 +67,10 @@ BEGIN
     set_config('lock_timeout', _patience::text, true), set_config('synchronous_commit', 'on', true),
     set_config('client_min_messages', 'warning', true));
   IF NOT _shares THEN
-    unused := pg_advisory_xact_lock(1953853028 /* LockClass */, hashtext(_lock))::text;
+    unused := pg_advisory_xact_lock(1953853028 /* schema.LockClass */, hashtext(_lock))::text;
   END IF;
 
-  IF NOT _shares OR pg_try_advisory_xact_lock(1953853028 /* LockClass */, hashtext(_lock)) THEN
+  IF NOT _shares OR pg_try_advisory_xact_lock(1953853028 /* schema.LockClass */, hashtext(_lock)) THEN
     -- This fails with no_data_found unless the caller's assumptions hold. A regular transaction then finds out why.
     SELECT '' INTO STRICT unused FROM tundish
     WHERE version = _version
@@ -114,7 +114,7 @@ BEGIN
     -- is undecided. The client then looks for the token.
     BEGIN
       BEGIN
-        unused := pg_advisory_xact_lock(1953853028 /* LockClass */, hashtext(_lock))::text;
+        unused := pg_advisory_xact_lock(1953853028 /* schema.LockClass */, hashtext(_lock))::text;
       EXCEPTION WHEN lock_not_available THEN
         failure := SQLSTATE;
         unused := set_config('lock_timeout', '5s', true);
