@@ -19,8 +19,13 @@ type limitScene struct {
 }
 
 func stateRow(name, data string) string {
-	return fmt.Sprintf(`DELETE FROM ack WHERE subscription = ' %s';
-INSERT INTO ack VALUES (' %[1]s', 0, '1', 0, translate(encode('%s', 'base64'), E'\n', ''));`, name, data)
+	return fmt.Sprintf("DELETE FROM tundish_state WHERE name = '%s'; INSERT INTO tundish_state VALUES ('%[1]s', 1, 0, '%s');", name, data)
+}
+
+// failureRow returns SQL that stores a failure of an item in the subscription s.
+func failureRow(item int) string {
+	return fmt.Sprintf(`INSERT INTO tundish_failure (item, subscription, number, round, attempt, at, kind, owner, error)
+VALUES (%d, 's', 1, 1, 1, 5, 'error', 'w', 'it fails');`, item)
 }
 
 // limitScenes are at the edges of the rules. The time is 1,000,000, and the oldest item has the id 1.
@@ -31,7 +36,8 @@ func limitScenes() map[string]limitScene {
 	deadLetters := lease("1, 'w', 1, 999999, 3, true") + lease("2, 'w', 1, 999998, 3, true") + lease("4, 'w', 1, 999997, 3, true")
 	return map[string]limitScene{
 		"at and past the age":       {aging, "UPDATE item SET created = 999900 - (id < 3)::int WHERE id < 6", false},
-		"too old, and a dead one":   {aging, old + deadLetters + stateRow("failure/s 2", "{}"), false},
+		"too old, and a dead one":   {aging, old + deadLetters + failureRow(2) + failureRow(4), false},
+		"too old, and failed once":  {aging, old + failureRow(3) + failureRow(5), false},
 		"too old, and running":      {aging, old + lease("2, 'w', 999999, 1000009, 1, false"), true},
 		"too old, and unread":       {aging, old + "UPDATE subscription SET scan = 2", true},
 		"unread without subscriber": {aging, old + "UPDATE subscription SET scan = 2; DELETE FROM binding", true},
@@ -91,7 +97,7 @@ func (p *program) publishesTheUsualWay() bool {
 	if err != nil || failed != nil {
 		p.t.Fatal(err, failed)
 	}
-	return !strings.Contains(p.query(`SELECT string_agg(note, '') FROM ack WHERE subscription LIKE E'\treceipt%'`), fmt.Sprint("{", done.ID, ","))
+	return !strings.Contains(p.query("SELECT string_agg(results::text, '') FROM tundish_receipt"), fmt.Sprint("{", done.ID, ","))
 }
 
 // Rules: PG-6.6
@@ -137,7 +143,7 @@ func TestManyReplicasDoNotKeepDisplacingEachOthersLimits(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		versions = append(versions, p.query("SELECT owner FROM ack WHERE subscription = ' retention/q'"))
+		versions = append(versions, p.query("SELECT version FROM tundish_state WHERE name = 'retention/q'"))
 	}
 	if versions[1] != versions[2] || versions[0] == "" {
 		t.Errorf("after each round, the remembered limits had the versions %q", versions)

@@ -16,7 +16,7 @@ import (
 func TestOptimisticTransactionsReadFewRowsOfGrownTables(t *testing.T) {
 	short.Skip(t)
 	const rows = 20_000
-	for _, statistics := range []string{"SELECT", "VACUUM ANALYZE S.item, S.ack, S.lease, S.shown, S.scheduled, S.dedupe, S.subscription, S.binding"} {
+	for _, statistics := range []string{"SELECT", "VACUUM ANALYZE S.item, S.ack, S.lease, S.shown, S.scheduled, S.dedupe, S.subscription, S.binding, S.tundish_state, S.tundish_failure"} {
 		p := direct(t).(place)
 		run := func(sql string) { p.server.Query(t, strings.ReplaceAll(sql, "S.", p.schema+".")) }
 		t.Run(statistics[:6], func(t *testing.T) { // its end closes the connections, so that the server counts their reads
@@ -36,7 +36,7 @@ func TestOptimisticTransactionsReadFewRowsOfGrownTables(t *testing.T) {
 			s.stop() // a poll would pass over the rows that are not committed yet
 			for _, table := range []string{
 				"item SELECT -n, 'other', n, 1, 9e9, 'k', '1'", "item SELECT 1e6 + n, 'other', n, 1, NULL, NULL, '1'",
-				"ack SELECT 's', -n, 'w', 1, ''", "ack SELECT ' state' || n, 0, '1', 0, ''", "shown SELECT 's', 'w', -n",
+				"ack SELECT 's', -n, 'w', 1, ''", "tundish_state SELECT 'state' || n, 1, 0, ''", failuresOf("s", "-n"), "shown SELECT 's', 'w', -n",
 				"lease SELECT 's', -n, '', 1, 9e9, 1, n % 2 = 0", "dedupe SELECT 'q', 'x' || n, n, 0, 9e9",
 				"scheduled SELECT n, 'q', 9e9, 5, true, 0, '', 'x' || n, '1'",
 			} {

@@ -89,7 +89,7 @@ func TestOptimisticPublishSkipsNoRule(t *testing.T) {
 		"due":       {"INSERT INTO scheduled VALUES (1, 'q', 1000, 0, false, 0, '', NULL, '2')", "", "payload = '2' FROM item WHERE id = 81"},
 		"delayed":   {"INSERT INTO scheduled VALUES (1, 'q', 9000, 2000, true, 0, '', NULL, '2')", "", "count(*) = 0 FROM scheduled"},
 		"expired":   {"UPDATE item SET expires = 1000 WHERE id = 5", "", "count(*) = 80 FROM item"},
-		"forgotten": {"DELETE FROM ack WHERE item = 0", "", "count(*) = 1 FROM ack WHERE subscription LIKE ' %'"},
+		"forgotten": {"DELETE FROM tundish_state", "", "count(*) = 1 FROM tundish_state"},
 		"duplicate": {"SELECT FROM item", "warm2", "count(*) = 80 FROM item"},
 		"old id":    {"UPDATE dedupe SET at = -1000000 WHERE id = 'warm2'", "new", "count(*) = 40 FROM dedupe"},
 		"full":      {"UPDATE queue SET kept = 20000", "", "count(*) = 80 FROM item"},
@@ -111,7 +111,7 @@ func TestOptimisticPublishSkipsNoRule(t *testing.T) {
 func TestOptimisticPublishRefusesANewerSchema(t *testing.T) {
 	p := direct(t).(place)
 	b := newBusy(t, p.address, app.Options{})
-	p.server.Query(t, "UPDATE "+p.schema+".tundish SET version = 99")
+	p.server.Query(t, "UPDATE "+p.schema+".tundish SET version = 99, oldest_client = 99")
 	if _, err := b.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")}); domain.CodeOf(err) != domain.Newer {
 		t.Errorf("got %v", err)
 	}
@@ -175,22 +175,17 @@ func TestOptimisticPublishEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// A schema of 0.5.0 lacks the index without which no scheduled message is marked as overtaken. Only its
-// owner can create that, so a member gains nothing by a usual transaction.
 // Rules: LIB-11.2, PG-6.6
-func TestPublishWithAKeyOvertakesInASchemaOfAnEarlierRelease(t *testing.T) {
+func TestMembersPublishWithAKeyOvertakesInOneRoundTrip(t *testing.T) {
 	p := direct(t).(place)
-	owner := newBusy(t, p.address, app.Options{})
-	p.server.Query(t, "DROP INDEX "+p.schema+".scheduled_key")
+	p.subscribeWorker(t)
 	p.server.Query(t, "INSERT INTO "+p.schema+".scheduled VALUES (1, 'q', 9000, 1000, true, 0, '', 'k', '2')")
-	withKey := func() app.Message { return app.Message{Key: new("k")} }
-	if n := newBusy(t, p.asMember(t).address, app.Options{}).fewest(withKey); n != 1 {
-		t.Errorf("a member needs %d round trips, want 1", n)
+	member := newBusy(t, p.asMember(t).address, app.Options{})
+	if n := member.fewest(func() app.Message { return app.Message{Key: new("k")} }); n != 1 {
+		t.Errorf("%d round trips, want 1", n)
 	}
-	owner.fewest(func() app.Message { return app.Message{} }) // the server has answered lately
-	owner.fewest(withKey)
-	if job, err := owner.JobByKey(t.Context(), "q", "k"); err != nil || job.ID != owner.last {
-		t.Errorf("got job %d, want %d: %v", job.ID, owner.last, err)
+	if job, err := member.JobByKey(t.Context(), "q", "k"); err != nil || job.ID != member.last {
+		t.Errorf("got job %d, want %d: %v", job.ID, member.last, err)
 	}
 }
 

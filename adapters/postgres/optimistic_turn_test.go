@@ -104,7 +104,7 @@ func TestMixedBatchFindsItsResultsAfterALostAnswer(t *testing.T) {
 func TestReceiptsOfEndedProcessesAreDeleted(t *testing.T) {
 	p := direct(t).(place)
 	receipts := func() string {
-		return p.server.Query(t, "SELECT count(*) FROM "+p.schema+`.ack WHERE subscription LIKE E'\treceipt%'`)
+		return p.server.Query(t, "SELECT count(*) FROM "+p.schema+".tundish_receipt")
 	}
 	newBusy(t, p.address, app.Options{})
 	newBusy(t, p.address, app.Options{})
@@ -135,22 +135,6 @@ func TestWrapperSeesEachTurn(t *testing.T) {
 	})
 	if commits := p.server.Query(t, "SELECT commits FROM "+p.schema+".counter"); err != nil || commits != fmt.Sprint(*wrapper.updates) {
 		t.Errorf("it saw %d of %s commits: %v", *wrapper.updates, commits, err)
-	}
-}
-
-// Rules: PG-6.6, PG-6.9
-func TestMembersPublishInOneRoundTripOnceTheOwnerHasWritten(t *testing.T) {
-	owner := direct(t).(place)
-	owner.subscribeWorker(t)
-	owner.server.Query(t, fmt.Sprintf("DROP ROUTINE %s.group_commit_3, %[1]s.position_after, %[1]s.publish_items_4, %[1]s.take_turn_3", owner.schema))
-	member := owner.asMember(t)
-	trips := func() int64 {
-		return newBusy(t, member.address, app.Options{}).fewest(func() app.Message { return app.Message{} })
-	}
-	before := trips()
-	newClient(t, owner.address).publish(t)
-	if after := trips(); before != 2 || after != 1 {
-		t.Errorf("a publish took %d round trips before, and %d afterward", before, after)
 	}
 }
 

@@ -15,7 +15,7 @@ func (q lockQueue) leavesRequest(c client) bool {
 	}
 	q.lock()
 	call := q.join(q.t.Context(), c, q.value("SELECT gen_random_uuid()"), "")
-	hasLeft := q.value("SELECT count(*) FROM request") == "1"
+	hasLeft := q.value("SELECT count(*) FROM tundish_request") == "1"
 	q.unlock()
 	q.expectStored(call)
 	return hasLeft

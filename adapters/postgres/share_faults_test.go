@@ -72,11 +72,11 @@ func TestAbandonedRequestIsNeverCarriedOut(t *testing.T) {
 		q.unlock()
 		q.expectStored(holder, repeated)
 	}
-	q.expect("SELECT count(*) FROM request", 2)
+	q.expect("SELECT count(*) FROM tundish_request", 2)
 	if _, err := a.Purge(t.Context(), app.Purge{Queue: "q"}); err != nil {
 		t.Fatal(err)
 	}
-	q.expect("SELECT count(*) FROM request", 0)
+	q.expect("SELECT count(*) FROM tundish_request", 0)
 }
 
 // The error is one that proves a failure if it comes before the request is left.
@@ -85,12 +85,12 @@ func TestErrorAfterARequestWasServedDoesNotRepeatIt(t *testing.T) {
 	q := newLockQueue(t, direct(t).(place))
 	a, b := q.replica(q.address), q.replica(q.address)
 	q.exec(`CREATE FUNCTION deny() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE insufficient_privilege; END';
-CREATE TRIGGER deny BEFORE DELETE ON request FOR EACH ROW WHEN (OLD.served) EXECUTE FUNCTION deny()`)
+CREATE TRIGGER deny BEFORE DELETE ON tundish_request FOR EACH ROW WHEN (OLD.served) EXECUTE FUNCTION deny()`)
 	q.lock()
 	holder, served := q.join(t.Context(), a, "holder", ""), q.join(t.Context(), b, "served", "")
 	q.unlock()
 	q.expectStored(holder, served)
-	q.expect("SELECT count(*) FROM request WHERE served", 1)
+	q.expect("SELECT count(*) FROM tundish_request WHERE served", 1)
 }
 
 // Rules: PG-6.17
@@ -149,7 +149,7 @@ func testMissingStandby(t *testing.T, p place) {
 	if q.expectRefused(late); domain.CodeOf(late.err) != domain.Busy || errors.Is(late.err, storage.ErrUnknown) {
 		t.Errorf("a publish that never got the lock: %v", late.err)
 	}
-	q.expect("SELECT count(*) FROM request", 0)
+	q.expect("SELECT count(*) FROM tundish_request", 0)
 }
 
 // Rules: PG-6.17
@@ -231,12 +231,12 @@ func TestOptimisticPublishesDeleteOldTokensAndRequests(t *testing.T) {
 	short.Skip(t)
 	q := newLockQueue(t, direct(t).(place))
 	c := q.replica(q.address)
-	q.exec("INSERT INTO token VALUES (1); INSERT INTO request VALUES (1, 1, 1, 1, ''), (9e15, 2, 1, 1, '')")
+	q.exec("INSERT INTO token VALUES (1); INSERT INTO tundish_request VALUES (1, 1, 1, 1, ''), (9e15, 2, 1, 1, '')")
 	eventually(t, "the old request is deleted", func() bool {
 		for range 200 { // about one commit in a thousand deletes
 			c.publish(t)
 		}
-		return q.value("SELECT min(token) FROM request") == "2"
+		return q.value("SELECT min(token) FROM tundish_request") == "2"
 	})
 	q.expect("SELECT count(*) FROM token WHERE id = 1", 0)
 }

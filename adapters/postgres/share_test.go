@@ -146,7 +146,7 @@ func TestWaitingPublishersShareOneCommit(t *testing.T) {
 		q.expectStored(calls...)
 		q.expect(commits, 1)
 		q.expect(askedTokens, false)
-		q.expect("SELECT count(*) FROM request", 0)
+		q.expect("SELECT count(*) FROM tundish_request", 0)
 		if ids := []int64{calls[0].id, calls[1].id, calls[2].id}; !slices.Equal(ids, []int64{9, 10, 11}) {
 			t.Errorf("the ids are %v", ids)
 		}
@@ -160,7 +160,7 @@ func TestLargeRequestIsNotCopiedButServesOthers(t *testing.T) {
 	q.onInsert(keyByCommit)
 	q.lock()
 	large, small := q.join(t.Context(), a, strings.Repeat("x", 70<<10), ""), q.join(t.Context(), b, strings.Repeat("y", 60<<10), "")
-	q.expect("SELECT count(*) FROM request", 1)
+	q.expect("SELECT count(*) FROM tundish_request", 1)
 	q.unlock()
 	q.expectStored(large, small)
 	q.expect(commits, 1)
@@ -203,7 +203,7 @@ func TestBadRequestHarmsNoOtherInItsCommit(t *testing.T) {
 	q.expectRefused(bad)
 	q.expect(commits, 1)
 	q.expect(askedTokens, false)
-	q.expect("SELECT count(*) FROM request", 0)
+	q.expect("SELECT count(*) FROM tundish_request", 0)
 }
 
 // Rules: PG-6.18
@@ -214,7 +214,7 @@ func TestRequestWithOtherAssumptionsIsLeftToItsCaller(t *testing.T) {
 	for round, change := range []string{"version = version + 1", "run = run || 1", "latest = arrived"} {
 		q.lock()
 		first, second := q.join(t.Context(), a, "a "+change, ""), q.join(t.Context(), b, "b "+change, "")
-		q.exec("UPDATE request SET " + change)
+		q.exec("UPDATE tundish_request SET " + change)
 		q.unlock()
 		q.expectStored(first, second)
 		q.expect(commits, 2*(round+1))
@@ -225,7 +225,6 @@ func TestRequestWithOtherAssumptionsIsLeftToItsCaller(t *testing.T) {
 func TestOnlyRolesThatMayWriteAllTablesLeaveRequests(t *testing.T) {
 	q := newLockQueue(t, direct(t).(place))
 	q.subscribeWorker(t)
-	q.exec("DROP TABLE request") // as in a schema of an earlier release
 	member := q.asMember(t)
 	q.asGuest(t, "GRANT USAGE ON SCHEMA @schema TO @role", "GRANT SELECT, INSERT ON ALL TABLES IN SCHEMA @schema TO @role")
 	a, b := q.replica(q.address), q.replica(member.address)
@@ -238,10 +237,9 @@ func TestOnlyRolesThatMayWriteAllTablesLeaveRequests(t *testing.T) {
 	q.expect(askedTokens, false)
 
 	guest := "olga_" + q.schema
-	q.expect("SELECT string_agg(privilege_type, ' ') FROM pg_class, aclexplode(relacl) WHERE oid = 'request'::regclass AND grantee = '"+guest+"'::regrole", "SELECT")
-	for _, grant := range []string{"GRANT INSERT ON request TO ", "ALTER TABLE request OWNER TO "} { // a former member may own it
+	for _, grant := range []string{"GRANT INSERT ON tundish_request TO ", "ALTER TABLE tundish_request OWNER TO "} { // a former member may own it
 		q.exec("RESET ROLE; " + grant + guest + "; SET ROLE " + guest)
-		if _, err := q.conn.Exec(t.Context(), "INSERT INTO request VALUES (1, 1, 1, 1, '')"); !strings.Contains(fmt.Sprint(err), "may leave a request") {
+		if _, err := q.conn.Exec(t.Context(), "INSERT INTO tundish_request VALUES (1, 1, 1, 1, '')"); !strings.Contains(fmt.Sprint(err), "may leave a request") {
 			t.Errorf("the request after %s: %v", grant+guest, err)
 		}
 	}

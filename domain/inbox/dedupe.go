@@ -13,7 +13,7 @@ const DedupeLead = DedupeTTL + 60
 // Holds reports whether the record is still in effect at now, so that a publish with the same id is
 // a duplicate. A record from far in the future was made with a wrong clock and is ignored (STO-7).
 //
-// PostgreSQL's function publish_items_4 repeats this rule, so change both together.
+// PostgreSQL's function tundish_publish repeats this rule, so change both together.
 func (d Dedupe) Holds(now int64) bool {
 	return now-d.At < DedupeTTL && d.At-now < DedupeTTL
 }
@@ -21,7 +21,7 @@ func (d Dedupe) Holds(now int64) bool {
 // HoldsFor reports whether the record is in effect at now because its scheduled message s is still waiting, however
 // old the record is (TIME-5.2).
 //
-// PostgreSQL's function publish_items_4 repeats this rule, so change both together.
+// PostgreSQL's function tundish_publish repeats this rule, so change both together.
 func (d Dedupe) HoldsFor(s Scheduled, now int64) bool {
 	return d.isOf(s) && now-d.ExtendedFor(s).At < DedupeTTL
 }

@@ -51,7 +51,7 @@ func (r Retention) Excess(count int64) int64 {
 // session (SES-8). If a subscription's rules cannot be read, the conditions of both share all and
 // share one apply to it.
 //
-// PostgreSQL's function trim_queue_2 repeats this rule, so change both together.
+// PostgreSQL's function tundish_trim_queue repeats this rule, so change both together.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
 		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })

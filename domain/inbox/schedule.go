@@ -28,7 +28,7 @@ type DueBy struct {
 // leases (STO-7). A fixed time that the publisher named is always respected.
 func DueAt(now int64) DueBy { return DueBy{AtMost: now, MadeAfter: now + clockSlack} }
 
-// Has reports whether a message is due. PostgreSQL's function publish_items_4 repeats this rule, so change
+// Has reports whether a message is due. PostgreSQL's function tundish_publish repeats this rule, so change
 // both together.
 func (r DueBy) Has(s Scheduled) bool {
 	return s.At <= r.AtMost || s.Delayed && s.MadeAt > r.MadeAfter

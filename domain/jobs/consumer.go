@@ -28,7 +28,7 @@ type Balance struct {
 func (b Balance) RetriesFirst() bool { return b.retriesAhead <= 0 }
 
 // RetrySlots returns how many of the free workers get a retry, given the numbers of retries and of
-// new items that are waiting. PostgreSQL's function take_turn_3 repeats this rule, so change both together.
+// new items that are waiting. PostgreSQL's function tundish_take_turn repeats this rule, so change both together.
 func (b Balance) RetrySlots(free, retries, newItems int) int {
 	if b.RetriesFirst() {
 		return min(retries, free)

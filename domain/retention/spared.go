@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PostgreSQL's function trim_queue_2 repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them
+// PostgreSQL's function tundish_trim_queue repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them
 // together.
 const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for this long is spared
