@@ -11,6 +11,10 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
+// allowEarlierAcks lets a test give a subscription a long history, with negative ids. It discards cached plans, so it
+// must run before those are made.
+const allowEarlierAcks = "ALTER TABLE S.ack DROP CONSTRAINT ack_has_item"
+
 // A connection keeps the plans of the functions for good, unless new statistics arrive.
 // Rules: PG-6.2, PG-6.10
 func TestOptimisticTransactionsReadFewRowsOfGrownTables(t *testing.T) {
@@ -31,6 +35,7 @@ func TestOptimisticTransactionsReadFewRowsOfGrownTables(t *testing.T) {
 				}
 			}
 			<-s.seen
+			run(allowEarlierAcks)
 			run(statistics)
 			work()
 			s.stop() // a poll would pass over the rows that are not committed yet

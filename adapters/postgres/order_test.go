@@ -110,8 +110,8 @@ func TestOnlyTheOwnerRaisesTheSchemaForOrder(t *testing.T) {
 	owner.mustSetOrder(t, false)
 	member := newClient(t, p.asMember(t).address)
 	err := member.setOrder(t, true)
-	if version := p.server.Query(t, "SELECT version FROM "+p.schema+".tundish"); domain.CodeOf(err) != domain.Denied || version != "1" {
-		t.Fatalf("got version %s and %v", version, err)
+	if hasLines := p.server.Query(t, "SELECT has_lines::text FROM "+p.schema+".tundish"); domain.CodeOf(err) != domain.Denied || hasLines != "false" {
+		t.Fatalf("has_lines is %s after the error %v", hasLines, err)
 	}
 	owner.mustSetOrder(t, true)
 	member.mustSetOrder(t, false)
