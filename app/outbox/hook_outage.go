@@ -28,7 +28,7 @@ func (s *Service) settleHooks(ctx context.Context) bool {
 	s.unsettledHooks = nil
 	s.mu.Unlock()
 	for i, id := range ids {
-		if err := s.store.SettleHook(ctx, id, s.owner, true, time.Time{}); err != nil {
+		if err := s.store.SettleHook(ctx, id, s.owner, true, time.Time{}, ""); err != nil {
 			s.keepUnsettled(ids[i:]...)
 			return false
 		}

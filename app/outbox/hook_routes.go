@@ -2,26 +2,20 @@ package outbox
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// A worker with an OnDelivered hook stores its routes in a state. A worker without one reads that state, and leaves
-// the hooks of those workspaces due, instead of marking them as done (OUT-7.11).
+// A worker with an OnDelivered hook stores its routes. A worker without one reads them, and leaves the hooks of those
+// workspaces due, instead of marking them as done (OUT-7.11).
 
-// hookRoutesMaxAge is how long all jobs of a Service share one read of the state, so that a stream of prompts does
+// hookRoutesMaxAge is how long all jobs of a Service share one read of the routes, so that a stream of prompts does
 // not pay for it.
 const hookRoutesMaxAge = time.Second
 
-// hookRoutesRead is one read of the state.
+// hookRoutesRead is one read of the routes.
 type hookRoutesRead struct {
 	began  time.Duration // on the monotonic clock
 	done   chan struct{} // closed when the fields below are set
@@ -29,13 +23,10 @@ type hookRoutesRead struct {
 	err    error
 }
 
-// needsHookRoutes reports whether this Service has no hook, and can learn of workers that have one.
-func (s *Service) needsHookRoutes() bool { return s.onDelivered == nil && s.states != nil }
-
 // leavesHook reports whether this Service must leave the hooks of a workspace for another worker. It does so if in
 // doubt, and a later scan decides. It may read the store, so it must not be called within a transaction.
 func (s *Service) leavesHook(ctx context.Context, workspace string) bool {
-	if !s.needsHookRoutes() {
+	if s.onDelivered != nil {
 		return false
 	}
 	routes, err := s.recentHookRoutes(ctx)
@@ -78,37 +69,16 @@ func (s *Service) readHookRoutes(ctx context.Context, read *hookRoutesRead) {
 	}
 }
 
-func (s *Service) viewHookRoutes(ctx context.Context) (routes outbox.HookRoutes, err error) {
+func (s *Service) viewHookRoutes(ctx context.Context) (outbox.HookRoutes, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.config.BookkeepingTimeout)
 	defer cancel()
-	err = s.states.View(ctx, func(r storage.Reader) error {
-		state, err := r.State(outbox.HookRoutesState)
-		if err != nil {
-			return err
-		}
-		routes, err = decodeHookRoutes(state, s.now())
-		return err
-	})
-	return routes, err
-}
-
-func decodeHookRoutes(state inbox.State, now time.Time) (routes outbox.HookRoutes, err error) {
-	if state.Version == 0 || state.Expired(now.Unix()) {
-		return nil, nil
-	}
-	if err := json.Unmarshal(state.Data, &routes); err != nil {
-		return nil, &domain.Error{
-			Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", state.Name), Err: err,
-			Remedy: "start a worker that has OnDelivered, which replaces it",
-		}
-	}
-	return routes, nil
+	return s.store.HookRoutes(ctx)
 }
 
 // recordHookRoutes stores the worker's routes if it has a hook, unless they were stored recently. After an error, the
 // next sweep tries again.
 func (w *worker) recordHookRoutes(ctx context.Context) {
-	if w.s.onDelivered == nil || w.s.states == nil {
+	if w.s.onDelivered == nil {
 		return
 	}
 	var patterns []string
@@ -122,7 +92,7 @@ func (w *worker) recordHookRoutes(ctx context.Context) {
 
 func (s *Service) renewHookRoutes(ctx context.Context, patterns []string) error {
 	routes, err := s.viewHookRoutes(ctx)
-	if err := ignoreDamage(err); err != nil {
+	if err != nil && domain.CodeOf(err) != domain.Corrupt { // damaged routes are replaced
 		return err
 	}
 	if !routes.NeedRenewal(patterns, s.now()) {
@@ -131,27 +101,5 @@ func (s *Service) renewHookRoutes(ctx context.Context, patterns []string) error 
 
 	ctx, cancel := context.WithTimeout(ctx, s.config.BookkeepingTimeout)
 	defer cancel()
-	return s.states.Update(ctx, func(w storage.Writer) error {
-		old, err := w.State(outbox.HookRoutesState)
-		if err := ignoreDamage(err); err != nil {
-			return err
-		}
-		now := s.now()
-		routes, _ := decodeHookRoutes(old, now) // a damaged state is replaced
-		routes = routes.Renew(patterns, now)
-		return w.PutState(inbox.State{
-			Name:      outbox.HookRoutesState,
-			Version:   old.NextVersion(now.Unix()),
-			Data:      []byte(domain.JSON(routes)),
-			ExpiresAt: slices.Max(slices.Collect(maps.Values(routes))),
-		})
-	})
-}
-
-// ignoreDamage returns nil for the error of a damaged state, and any other error unchanged.
-func ignoreDamage(err error) error {
-	if domain.CodeOf(err) == domain.Corrupt {
-		return nil
-	}
-	return err
+	return s.store.UpdateHookRoutes(ctx, func(old outbox.HookRoutes) outbox.HookRoutes { return old.Renew(patterns, s.now()) })
 }

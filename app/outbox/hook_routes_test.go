@@ -118,7 +118,7 @@ func TestHooksAreLeftForAWeekAfterTheirWorkerLastRan(t *testing.T) {
 func TestDamagedHookRoutesLoseNoHookAndAreReplaced(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.must(r.place.Open().Update(r.Context(), func(w storage.Writer) error {
-			return w.PutState(inbox.State{Name: outbox.HookRoutesState, Version: 1, Data: []byte("{")})
+			return w.PutState(inbox.State{Name: "tundish/outbox/hook-routes", Version: 1, Data: []byte("{")})
 		}))
 		plain := r.service(Options{Store: r.other()})
 		r.accept(plain, "s", "text")
@@ -132,21 +132,15 @@ func TestDamagedHookRoutesLoseNoHookAndAreReplaced(t *testing.T) {
 	})
 }
 
-// countingStore counts the reads of states, and the delivered records that scans read.
+// countingStore counts the reads of the hook routes, and the delivered records that scans read.
 type countingStore struct {
 	*remote
-	stateReads, hookRecords atomic.Int32
+	routeReads, hookRecords atomic.Int32
 }
 
-func (s *countingStore) Capabilities() storage.Capabilities {
-	can := s.remote.Capabilities()
-	can.States = s
-	return can
-}
-
-func (s *countingStore) View(ctx ctx, fn func(storage.Reader) error) error {
-	s.stateReads.Add(1)
-	return s.remote.View(ctx, fn)
+func (s *countingStore) HookRoutes(ctx ctx) (outbox.HookRoutes, error) {
+	s.routeReads.Add(1)
+	return s.remote.HookRoutes(ctx)
 }
 
 func (s *countingStore) ViewOutbox(ctx ctx, fn func(storage.OutboxReader) error) error {
@@ -158,8 +152,8 @@ type countingReader struct {
 	hookRecords *atomic.Int32
 }
 
-func (r countingReader) DueHooks(now, beyond time.Time, limit int) ([]storage.DeliveredRecord, error) {
-	records, err := r.OutboxReader.DueHooks(now, beyond, limit)
+func (r countingReader) DueHooks(workspaces storage.WorkspaceFilter, now, beyond time.Time, limit int) ([]storage.DeliveredRecord, error) {
+	records, err := r.OutboxReader.DueHooks(workspaces, now, beyond, limit)
 	r.hookRecords.Add(int32(len(records)))
 	return records, err
 }
@@ -181,8 +175,8 @@ func TestLeavingHooksCostsNoReadForEachPromptOrTick(t *testing.T) {
 			r.wantDueHooks(wantDue, "after the deliveries")
 
 			wait(5 * time.Minute)
-			if reads, records := store.stateReads.Load(), store.hookRecords.Load(); reads != 1 || records != 0 {
-				r.Errorf("the worker has read the state %d times, and %d delivered records; want once, and none", reads, records)
+			if reads, records := store.routeReads.Load(), store.hookRecords.Load(); reads != 1 || records != 0 {
+				r.Errorf("the worker has read the routes %d times, and %d delivered records; want once, and none", reads, records)
 			}
 		})
 	}
@@ -210,44 +204,41 @@ func (r *rig) storeDueHooks(workspace string, n int) {
 }
 
 // Rules: OUT-7.12
-func TestAWorkerWithoutAHookReadsOnePageOfWaitingHooksForEachSweep(t *testing.T) {
+func TestAWorkerWithoutAHookReadsNoWaitingHookAndFinishesThoseBehindThem(t *testing.T) {
+	const waiting = 5 * maxHooksPerTick
 	bubble(t, func(r *rig) {
-		r.leaveHooks(5 * maxHooksPerTick)
+		r.leaveHooks(waiting)
 		store := &countingStore{remote: newRemote(r.place.Open())}
 		defer r.run(r.service(Options{Store: store}))()
 		wait(10 * time.Second) // meanwhile it learns the routes
 		store.hookRecords.Store(0)
 
+		r.storeDueHooks("v", 1)
 		wait(5 * time.Minute)
-		if got := store.hookRecords.Load(); got != 5*maxHooksPerTick {
-			r.Errorf("in five minutes, the worker has read %d delivered records, want five pages", got)
+		if got := store.hookRecords.Load(); got != 1 {
+			r.Errorf("in five minutes, the worker has read %d delivered records, want only the new one", got)
 		}
-		r.wantDueHooks(5*maxHooksPerTick, "after five minutes")
+		r.wantDueHooks(waiting, "after five minutes")
 	})
 }
 
 // Rules: OUT-7.12
-func TestAWorkerPausesAfterReadingPastOthersHooksAndStillRunsItsOwn(t *testing.T) {
-	const waiting = 500 // a pause of five seconds
-	bubble(t, func(r *rig) {
-		r.leaveHooks(waiting)
-		var hooks tally
-		store := &countingStore{remote: newRemote(r.place.Open())}
-		own := r.service(Options{Store: store, Routes: []Route{{Workspace: "v", Deliverer: Deliverer(r.peer.deliver)}}})
-		own.SetOnDelivered(hooks.hook)
-		defer r.runBy(own, nil)()
-		wait(time.Second / 2)
-		firstScan := store.hookRecords.Load()
+func TestAWorkerReadsNoHookOfOthersAndRunsItsOwnAtTheNextTick(t *testing.T) {
+	for _, pattern := range []string{"v", "v*", "[uv]"} {
+		bubble(t, func(r *rig) {
+			r.leaveHooks(5 * maxHooksPerTick)
+			var hooks tally
+			store := &countingStore{remote: newRemote(r.place.Open())}
+			own := r.service(Options{Store: store, Routes: []Route{{Workspace: pattern, Deliverer: Deliverer(r.peer.deliver)}}})
+			own.SetOnDelivered(hooks.hook)
+			defer r.runBy(own, nil)()
+			wait(time.Second / 2)
 
-		r.storeDueHooks("v", 1)
-		wait(4 * time.Second)
-		if got := store.hookRecords.Load(); got != firstScan {
-			r.Errorf("within its pause, the worker has read %d more delivered records", got-firstScan)
-		}
-
-		wait(2 * time.Second)
-		if got := hooks.of("v0"); got != 1 {
-			r.Errorf("after the pause, the worker's own hook has run %d times", got)
-		}
-	})
+			r.storeDueHooks("v", 1)
+			wait(time.Second)
+			if runs, records := hooks.of("v0"), store.hookRecords.Load(); runs != 1 || records != 1 {
+				r.Errorf("with the route %q, the worker's hook has run %d times, and it has read %d delivered records", pattern, runs, records)
+			}
+		})
+	}
 }

@@ -40,7 +40,7 @@ func (c *tally) of(id string) int {
 func (r *rig) unhooked() int {
 	n := 0
 	r.must(r.other().ViewOutbox(r.Context(), func(o storage.OutboxReader) error {
-		records, err := o.DueHooks(time.Now().Add(24*time.Hour), time.Now(), 1000)
+		records, err := o.DueHooks(storage.WorkspaceFilter{}, time.Now().Add(24*time.Hour), time.Now(), 1000)
 		n = len(records)
 		return err
 	}))

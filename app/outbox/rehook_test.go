@@ -151,7 +151,7 @@ func TestOldRecordsAreDeletedInBatches(t *testing.T) {
 		r.must(r.store.UpdateLane(r.Context(), lane, func(w storage.LaneWriter) error {
 			for n := range 600 {
 				err := w.PutDedupe(outbox.Dedupe{
-					Lane: lane, ClientMessageID: fmt.Sprint(n), EntryID: fmt.Sprint(n), AcceptedAt: time.Now(), Final: StatusDismissed,
+					Lane: lane, ClientMessageID: fmt.Sprint(n), EntryID: fmt.Sprint(n), AcceptedAt: time.Now(), Final: StatusDismissed, EndedAt: time.Now(),
 				})
 				if err != nil {
 					return err

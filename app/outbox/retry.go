@@ -88,7 +88,7 @@ func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string
 			return nil
 		}
 		result = DismissRemoved
-		return w.Remove(id, outbox.StatusDismissed)
+		return w.Remove(id, outbox.StatusDismissed, entry.EndTime(s.now()))
 	})
 	return result, err
 }

@@ -47,7 +47,6 @@ func (w *worker) runPeriodicChores(ctx context.Context) {
 	w.recordHookRoutes(ctx)
 	w.findDueChecks(ctx)
 	w.startSweeps(ctx)
-	w.s.addIndexes(ctx)
 }
 
 // startHooks runs the due hooks of different lanes concurrently, and those of one lane in order.

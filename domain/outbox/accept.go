@@ -92,9 +92,19 @@ type Dedupe struct {
 	Digest          string    // of the accepted text and model
 	AcceptedAt      time.Time // UTC, milliseconds
 	Final           string    // StatusDelivered or StatusDismissed; empty while the entry exists
+	EndedAt         time.Time // when the entry was delivered or dismissed; zero while it exists
 }
 
-// Expired reports whether a dedupe record may be deleted: its entry is gone, and it was accepted at
+// EndTime returns the EndedAt for an entry that is delivered or dismissed now. It is never before the acceptance, so
+// that a clock that has gone back does not shorten the life of the dedupe record (OUT-1.6).
+func (e Entry) EndTime(now time.Time) time.Time {
+	if now.Before(e.AcceptedAt) {
+		return e.AcceptedAt
+	}
+	return now
+}
+
+// Expired reports whether a dedupe record's id may be used again: its entry is gone, and it was accepted at
 // least DedupeTTL ago (OUT-1).
 func (c Config) Expired(d Dedupe, now time.Time) bool {
 	return d.Final != "" && !now.Before(d.AcceptedAt.Add(c.DedupeTTL))

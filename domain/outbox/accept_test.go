@@ -201,3 +201,11 @@ func TestDuplicateErrorNamesTheOriginal(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Rules: OUT-1.6
+func TestAnEntryNeverEndsBeforeItWasAccepted(t *testing.T) {
+	e := Entry{AcceptedAt: at()}
+	if later := at().Add(hour); !e.EndTime(later).Equal(later) || !e.EndTime(at().Add(-hour)).Equal(at()) {
+		t.Errorf("it ends at %v an hour later, and at %v an hour earlier", e.EndTime(later), e.EndTime(at().Add(-hour)))
+	}
+}

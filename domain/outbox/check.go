@@ -71,7 +71,7 @@ func (p Policy) onCheckBegun(e Entry, ev CheckBegun, now time.Time) (Entry, Effe
 	if ev.Deliverer != "" {
 		e.Deliverer = ev.Deliverer
 	}
-	return p.withNextCheck(e, now), Store, nil
+	return p.withNextCheck(e.withReceiver(ev.Receiver), now), Store, nil
 }
 
 // InCheck returns an entry in error as a receiver or a verifier sees it during a check: like any other
@@ -95,7 +95,7 @@ func (p Policy) onChecked(e Entry, ev Verified, now time.Time) (Entry, Effect, e
 	case ev.Verdict != VerdictInconclusive:
 		return p.onVerified(p.asVerifying(e), ev, now)
 	case ev.Err != "":
-		e.LastError = clipError(ev.Err)
+		e.LastError = ClipError(ev.Err)
 	}
 
 	if e.Reason == ReasonNoVerifier && !ev.NoVerifier { // the route has got one since

@@ -14,5 +14,6 @@
 //
 // The other files have the rules around that machine: choose.go picks a lane's next entry, check.go gives a prompt in
 // error its checks, same_text.go keeps equal prompts apart, turns.go waits for an agent's turn to end, failover.go
-// handles a database that has gone back in time, and load.go and lease.go share lanes among workers.
+// handles a database that has gone back in time, and load.go and lease.go share lanes among workers. notes.go has
+// the sentences that lists show for some of these facts.
 package outbox

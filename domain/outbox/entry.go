@@ -51,8 +51,8 @@ type Entry struct {
 	AcceptedAt      time.Time       `json:"acceptedAt"`
 
 	Status         string    `json:"status"`
-	Reason         string    `json:"reason,omitempty"`         // why it is parked or in error, or that it waits for a turn to end
-	LastError      string    `json:"lastError,omitempty"`      // at most MaxErrorBytes, in one line
+	Reason         string    `json:"reason,omitempty"`         // why it is parked or in error; see also WithNotes
+	LastError      string    `json:"lastError,omitempty"`      // at most MaxErrorBytes, in one line; see also WithNotes
 	Unknown        bool      `json:"unknown,omitempty"`        // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
 	Attempts       int       `json:"attempts"`                 // failed sends since the last retry
 	AttemptNo      int       `json:"attemptNo"`                // the number of the last send; never decreases
@@ -64,6 +64,16 @@ type Entry struct {
 	PriorSince     time.Time `json:"priorSince,omitzero"`      // since when the receiver has been deciding about an earlier attempt
 	Deliverer      string    `json:"deliverer,omitempty"`      // the Kind of the last send's deliverer
 	PeerID         string    `json:"peerID,omitempty"`         // identifies the last send at the receiver, such as a message id or a process id
+
+	// TurnWaitSince is when a worker first found the entry's session in the turn that the entry waits for. While it
+	// is set, NextAttemptAt is when a worker last found it so, which keeps the entry due (OUT-23.3).
+	TurnWaitSince time.Time `json:"-"`
+	// SameTextSent says that another prompt with the same text was sent while this one was unresolved. Finding the
+	// text at the receiver then proves nothing (OUT-19.5).
+	SameTextSent bool `json:"-"`
+	// Receiver identifies where the last send went, and is empty if that is unknown. It is a hash, because an
+	// address may contain a secret (OUT-16.12).
+	Receiver string `json:"-"`
 
 	// ParkedFrom is the status to which a parked entry returns when it is unparked. The result of a
 	// send that was still running can change it, even to StatusError. ParkedError is LastError as

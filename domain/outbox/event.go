@@ -17,6 +17,7 @@ type (
 		Token     string // of the lane's lease; required
 		Deliverer string // kind of the deliverer
 		PeerID    string // identifies this send at the receiver
+		Receiver  string // the route's name for the receiver, such as its address; may be empty
 	}
 	// Settled is the end of a send, with its outcome.
 	Settled struct {
@@ -33,6 +34,7 @@ type (
 	// The check ends with Verified or, if it is a send that has succeeded, with Settled.
 	CheckBegun struct {
 		Deliverer string // kind of the deliverer; empty if the check is no send
+		Receiver  string // as in StageOut; also empty if the check is no send
 	}
 	// Verified is the end of a verification or a check, or the finding that the route has no verifier.
 	Verified struct {
@@ -40,7 +42,7 @@ type (
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
 		// Moved says that the route's receiver has changed since the last send, so VerdictAbsent
-		// from the new receiver proves nothing.
+		// from the new receiver proves nothing. See [ReceiverChanged].
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}

@@ -37,6 +37,7 @@ func FailoverOutdates(e Entry, event Event) bool {
 // lease was lost with the old server may run for that long, and a verifier would not find it yet
 // (OUT-19.7).
 func DecideAfterFailover(p Policy, e Entry) Entry {
+	e.TurnWaitSince = time.Time{}
 	if !p.CanPreventRepeats() {
 		e.NextAttemptAt = time.Time{}
 		return e

@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// HookRoutesState is the name of the state that holds the [HookRoutes], as JSON.
-	HookRoutesState = "tundish/outbox/hook-routes"
 	// HookRouteLife is how long after its worker has last run a route stays among the [HookRoutes].
 	HookRouteLife = 7 * 24 * time.Hour
 
@@ -34,7 +32,7 @@ func (h HookRoutes) Match(workspace string, now time.Time) bool {
 // Cover reports whether workers with a hook are known to serve every workspace that a pattern matches.
 func (h HookRoutes) Cover(pattern string, now time.Time) bool {
 	isLive := func(pattern string) bool { return h[pattern] > now.Unix() }
-	isOneName := pattern != "" && !strings.ContainsAny(pattern, `*?[\`)
+	isOneName := pattern != "" && WorkspacePrefix(pattern) == pattern
 	return isLive("") || isLive("*") || isLive(pattern) || isOneName && h.Match(pattern, now)
 }
 
@@ -66,4 +64,12 @@ func MatchesWorkspace(pattern, workspace string) bool {
 	hideSlashes := func(text string) string { return strings.ReplaceAll(text, "/", "\x00") }
 	ok, err := path.Match(hideSlashes(pattern), hideSlashes(workspace))
 	return ok && err == nil
+}
+
+// WorkspacePrefix returns the text with which every workspace begins that a route's glob pattern matches.
+func WorkspacePrefix(pattern string) string {
+	if end := strings.IndexAny(pattern, `*?[\`); end >= 0 {
+		return pattern[:end]
+	}
+	return pattern
 }

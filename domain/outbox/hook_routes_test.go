@@ -48,3 +48,12 @@ func TestHookRoutesAreRenewedEachHour(t *testing.T) {
 		t.Error("a new pattern needs no renewal")
 	}
 }
+
+// Rules: OUT-7.12
+func TestAWorkspacePrefixEndsAtTheFirstSpecialCharacter(t *testing.T) {
+	for pattern, want := range map[string]string{"": "", "*": "", "web": "web", "team-*": "team-", "a?c*": "a", "a[bc]": "a", `a\*`: "a"} {
+		if got := WorkspacePrefix(pattern); got != want {
+			t.Errorf("the prefix of %q is %q, want %q", pattern, got, want)
+		}
+	}
+}

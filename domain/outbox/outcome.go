@@ -164,9 +164,9 @@ func (v Verdict) String() string {
 // MaxErrorBytes is the maximum length of LastError.
 const MaxErrorBytes = 1 << 10
 
-// clipError turns an error message into a value for LastError: one line of at most MaxErrorBytes,
+// ClipError turns an error message into a value that can be stored: one line of at most MaxErrorBytes,
 // with hidden characters escaped. It never cuts inside a character or an escape.
-func clipError(text string) string {
+func ClipError(text string) string {
 	var b strings.Builder
 	for _, r := range text {
 		piece := domain.Escape(string(r))

@@ -7,12 +7,8 @@ import (
 // This file keeps the send of one prompt from counting as proof that another has arrived.
 //
 // Many verifiers look for a prompt's text in its session. So a send waits while a prompt of its lane
-// with the same text is being verified. It does not wait for a person. The other prompt then gets a
-// note, and a verifier can no longer prove that it has arrived (OUT-19.4, OUT-19.5).
-
-// SameTextNote begins the LastError of an unresolved entry whose text has been sent for another entry. It is
-// stored, so its words must not change.
-const SameTextNote = "another prompt with the same text was sent, so finding the text proves nothing"
+// with the same text is being verified. It does not wait for a person. The other prompt then gets
+// SameTextSent, and a verifier can no longer prove that it has arrived (OUT-19.4, OUT-19.5).
 
 // IsUnresolved reports whether the receiver may have an entry, so that a verifier may be asked about it.
 func IsUnresolved(e Entry) bool {
@@ -22,32 +18,18 @@ func IsUnresolved(e Entry) bool {
 
 // wouldPassFor reports whether a send of e could be taken for proof that other has arrived.
 func wouldPassFor(e, other Entry) bool {
-	return e.ID != other.ID && IsUnresolved(other) && !hasNote(other) && strings.TrimSpace(e.Text) == strings.TrimSpace(other.Text)
+	return e.ID != other.ID && IsUnresolved(other) && !other.SameTextSent && strings.TrimSpace(e.Text) == strings.TrimSpace(other.Text)
 }
 
-func hasNote(e Entry) bool { return strings.HasPrefix(e.LastError, SameTextNote) }
-
-func withNote(e Entry) Entry {
-	text := strings.TrimSuffix(SameTextNote+"; "+withoutNote(e).LastError, "; ")
-	e.LastError = strings.ToValidUTF8(text[:min(len(text), MaxErrorBytes)], "")
-	return e
-}
-
-func withoutNote(e Entry) Entry {
-	if rest, ok := strings.CutPrefix(e.LastError, SameTextNote); ok {
-		e.LastError = strings.TrimPrefix(rest, "; ")
-	}
-	return e
-}
-
-// SameTextNotes returns the entries of a lane that must be stored with the [SameTextNote] when e is sent.
-func SameTextNotes(e Entry, lane []Entry) (noted []Entry) {
+// MarkSameTexts returns the entries of a lane that must be stored with SameTextSent when e is sent.
+func MarkSameTexts(e Entry, lane []Entry) (marked []Entry) {
 	for _, other := range lane {
 		if wouldPassFor(e, other) {
-			noted = append(noted, withNote(other))
+			other.SameTextSent = true
+			marked = append(marked, other)
 		}
 	}
-	return noted
+	return marked
 }
 
 // mayCompareTexts reports whether the route has a verifier that an equal text could mislead.

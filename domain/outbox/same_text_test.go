@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf8"
 )
 
 var (
@@ -28,6 +27,8 @@ func lane(descriptions ...string) (entries []Entry) {
 			case "padded":
 				e.Text += "\n"
 			case "noted":
+				e.SameTextSent = true
+			case "quoted":
 				e.LastError = SameTextNote
 			default:
 				e.Status = word
@@ -75,12 +76,9 @@ func TestASendLeavesANoteOnUnresolvedEqualPrompts(t *testing.T) {
 		"pending": 0, "error": 0, "unknown different": 0, "unreadable unknown": 0, "unknown noted": 0,
 	} {
 		entries := lane("unknown", other)
-		if noted := SameTextNotes(entries[0], entries); len(noted) != want || want == 1 && noted[0].LastError != SameTextNote {
+		if noted := MarkSameTexts(entries[0], entries); len(noted) != want || want == 1 && !noted[0].SameTextSent {
 			t.Errorf("%s: %+v", other, noted)
 		}
-	}
-	if text := withNote(Entry{LastError: strings.Repeat("€", 341)}).LastError; len(text) > MaxErrorBytes || !utf8.ValidString(text) {
-		t.Errorf("a long error becomes %q", text)
 	}
 }
 
@@ -93,15 +91,16 @@ func TestAVerifierCannotProveThatANotedPromptHasArrived(t *testing.T) {
 		effect            Effect
 		status, lastError string
 	}{
-		"no note":   {"unknown", found, Finish, "pending", ""},
-		"found":     {"unknown noted", found, Store, "error", SameTextNote},
-		"absent":    {"unknown noted", Verified{Verdict: VerdictAbsent}, Store, "pending", ""},
-		"no answer": {"unknown noted", Verified{Err: "down"}, Store, "pending", SameTextNote + "; down"},
-		"retried":   {"error unknown noted", Retried{}, Store, "verifying", SameTextNote},
-		"resent":    {"error unknown noted", Retried{Resend: true}, Store, "pending", ""},
+		"no note":                       {"unknown", found, Finish, "pending", ""},
+		"an error only quotes the note": {"unknown quoted", found, Finish, "pending", SameTextNote},
+		"found":                         {"unknown noted", found, Store, "error", SameTextNote},
+		"absent":                        {"unknown noted", Verified{Verdict: VerdictAbsent}, Store, "pending", ""},
+		"no answer":                     {"unknown noted", Verified{Err: "down"}, Store, "pending", SameTextNote + "; down"},
+		"retried":                       {"error unknown noted", Retried{}, Store, "verifying", SameTextNote},
+		"resent":                        {"error unknown noted", Retried{Resend: true}, Store, "pending", ""},
 	} {
 		next, effect, err := verifier.Next(lane(c.entry)[0], c.event, now)
-		if err != nil || effect != c.effect || next.Status != c.status || next.LastError != c.lastError {
+		if err != nil || effect != c.effect || next.Status != c.status || next.WithNotes().LastError != c.lastError {
 			t.Errorf("%s: effect %d, %+v, %v", name, effect, next, err)
 		}
 	}

@@ -10,21 +10,19 @@ import (
 // Every event is refused for an unreadable entry (OUT-12). Next leaves Version alone, because
 // stores increment it.
 //
-// An entry keeps its [SameTextNote] while it is unresolved. If a verifier that may compare texts finds such an entry,
+// An entry keeps SameTextSent while it is unresolved. If a verifier that may compare texts finds such an entry,
 // only a ledger or a person can decide.
 func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error) {
-	if !hasNote(e) {
-		return p.apply(e, event, now)
-	}
-	if verified, ok := event.(Verified); ok && verified.Verdict == VerdictDelivered && p.mayCompareTexts() {
+	verified, _ := event.(Verified)
+	mayHaveFoundOther := verified.Verdict == VerdictDelivered && e.SameTextSent && p.mayCompareTexts()
+	if mayHaveFoundOther {
 		verified.Verdict = VerdictInconclusive
 		event = verified
 		e.VerifyAttempts = p.Config.MaxVerifyAttempts // asking again would not help
 	}
-	next, effect, err := p.apply(withoutNote(e), event, now)
-	if IsUnresolved(next) { // a refused event returns the entry too, which must get its note back
-		next = withNote(next)
-	}
+
+	next, effect, err := p.apply(e, event, now)
+	next.SameTextSent = next.SameTextSent && IsUnresolved(next)
 	return next, effect, err
 }
 
@@ -59,8 +57,8 @@ func (p Policy) apply(e Entry, event Event, now time.Time) (Entry, Effect, error
 	panic("outbox: no such event")
 }
 
-// setStage moves an entry to a status, ends its send, and sets when it is due. A parked entry stays
-// parked, and gets the status when it is unparked.
+// setStage moves an entry to a status, ends its send and its wait for a turn, and sets when it is due. A parked
+// entry stays parked, and gets the status when it is unparked.
 func setStage(e *Entry, status string, due time.Time) {
 	if e.Status == StatusParked {
 		e.ParkedFrom = status
@@ -71,6 +69,7 @@ func setStage(e *Entry, status string, due time.Time) {
 		e.PriorSince = time.Time{}
 	}
 	e.SendToken = ""
+	e.TurnWaitSince = time.Time{}
 	e.NextAttemptAt = due
 }
 
@@ -93,10 +92,11 @@ func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, 
 		// nothing can check it, and it is sent like a new one (see mustVerifyFirst).
 		e.Unknown = e.Unknown && p.Idempotent
 		e.LastAttemptAt = now // a verifier considers all sends since this time
+		e.Receiver = ""
 	}
-	e.Status, e.SendToken, e.NextAttemptAt = StatusDelivering, ev.Token, time.Time{}
-	e.Deliverer, e.PeerID = ev.Deliverer, ev.PeerID
-	return e, Store, nil
+	setStage(&e, StatusDelivering, time.Time{})
+	e.SendToken, e.Deliverer, e.PeerID = ev.Token, ev.Deliverer, ev.PeerID
+	return e.withReceiver(ev.Receiver), Store, nil
 }
 
 // onSettled records the outcome of a send. The result of a send that has lost its lease is refused
@@ -116,7 +116,7 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 	}
 
 	before := e
-	e.LastError = clipError(ev.Err)
+	e.LastError = ClipError(ev.Err)
 	if ev.Outcome == PriorPending {
 		return e.awaitPriorAttempt(now), Store, nil
 	}
@@ -277,11 +277,11 @@ func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, 
 	case ev.Verdict == VerdictAbsent && e.fromBackup():
 		return e.asNeverSent(), Store, nil
 	case ev.Verdict == VerdictAbsent:
-		e.LastError = clipError(cmp.Or(ev.Err, "the receiver does not have it"))
+		e.LastError = ClipError(cmp.Or(ev.Err, "the receiver does not have it"))
 		return p.countFailure(before, e, false, 0, ev.Ledger, now)
 	}
 	if ev.Err != "" {
-		e.LastError = clipError(ev.Err)
+		e.LastError = ClipError(ev.Err)
 	}
 	return p.countInconclusive(before, e, 0, ev.Ledger, now)
 }

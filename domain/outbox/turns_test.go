@@ -7,26 +7,6 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
-// Databases hold these strings, and workers of different releases compare them.
-// Rules: STO-6.7
-func TestStoredStringsOfAWaitNeverChange(t *testing.T) {
-	began := time.Unix(1_000_000, 0)
-	entry := Entry{ID: "ob_1", Status: StatusPending, AttemptNo: 2}
-	marked := MarkBusySince(entry, began, began.Add(time.Hour))
-	record := WaitRecord(entry, began)
-
-	for _, stored := range []struct{ got, want string }{
-		{marked.Reason, "the agent has not finished its turn"},
-		{marked.LastError, "the agent's turn has lasted at least an hour"},
-		{record.ClientMessageID, "\tturn ob_1"},
-		{record.Digest, "after attempt 2"},
-	} {
-		if stored.got != stored.want {
-			t.Errorf("a wait is stored as %q, but releases have stored %q", stored.got, stored.want)
-		}
-	}
-}
-
 // Rules: OUT-23.3
 func TestMarkIsRenewedBeforeItLapses(t *testing.T) {
 	type verdict struct{ needsMark, awaitsTurn bool }
@@ -43,7 +23,7 @@ func TestMarkIsRenewedBeforeItLapses(t *testing.T) {
 	check("the worker has missed one renewal", verdict{needsMark: true, awaitsTurn: true}, aged(139*time.Second))
 	check("it has missed two", verdict{needsMark: true}, aged(140*time.Second))
 	check("the clock has gone back", verdict{needsMark: true}, aged(-time.Hour))
-	check("the mark was removed", verdict{needsMark: true}, func(e *Entry) { *e = WithoutTurnMark(*e) })
+	check("the mark was removed", verdict{needsMark: true}, func(e *Entry) { e.TurnWaitSince = time.Time{} })
 	check("the entry is parked", verdict{needsMark: true}, func(e *Entry) { e.Status = StatusParked })
 }
 
@@ -56,24 +36,48 @@ func TestMarkEndsAnOutageButKeepsFailedSends(t *testing.T) {
 	if e := MarkBusy(Entry{Attempts: 1, LastError: "conflict"}, now); e.Attempts != 1 || e.LastError != "conflict" {
 		t.Errorf("after a failed send: %+v", e)
 	}
-	if e := WithoutTurnMark(Entry{Reason: ReasonFailed}); e.Reason != ReasonFailed {
-		t.Errorf("another reason became %q", e.Reason)
-	}
 }
 
 // Rules: OUT-23.7
 func TestTheWaitForATurnBeginsWithItsFirstMark(t *testing.T) {
 	began := time.Unix(1_000_000, 0)
-	marked := MarkBusy(Entry{}, began)
-	type facts struct {
-		entry  Entry
-		stored Dedupe
+	now := began.Add(time.Hour)
+	type wait struct {
+		length time.Duration
+		isLong bool
 	}
 
-	check := table.Of(t, facts{marked, WaitRecord(marked, began)}, func(f facts) bool { return ContinuesWait(f.entry, f.stored, began.Add(time.Hour)) })
-	check("the mark is renewed", true, nil)
-	check("a send has removed the mark", false, func(f *facts) { f.entry = WithoutTurnMark(f.entry) })
-	check("an earlier release made the mark", false, func(f *facts) { f.stored = Dedupe{} })
-	check("it did so after another attempt", false, func(f *facts) { f.entry.AttemptNo++ })
-	check("the clock was ahead", false, func(f *facts) { f.stored.AcceptedAt = began.Add(9 * time.Hour) })
+	check := table.Of(t, MarkBusy(pending(), began), func(e Entry) wait {
+		e = MarkBusy(e, now)
+		return wait{now.Sub(e.TurnWaitSince), IsLongTurn(e)}
+	})
+	check("the mark is renewed after an hour", wait{time.Hour, true}, nil)
+	check("the wait began a second later", wait{length: time.Hour - time.Second}, func(e *Entry) { e.TurnWaitSince = began.Add(time.Second) })
+	check("there was no mark", wait{}, func(e *Entry) { e.TurnWaitSince = time.Time{} })
+	check("the clock was ahead", wait{}, func(e *Entry) { e.TurnWaitSince = began.Add(9 * time.Hour) })
+}
+
+// Rules: OUT-23.7
+func TestAWaitForATurnEndsWhenTheEntryGetsAnotherTime(t *testing.T) {
+	marked := MarkBusy(MarkBusy(pending(), at().Add(-hour)), at())
+	restored := with(marked, func(e *Entry) { e.Unknown = true })
+	parked := with(marked, func(e *Entry) { e.Status, e.ParkedFrom, e.Reason = StatusParked, StatusPending, ReasonFailover })
+	after := func(p Policy, e Entry, event Event) Entry {
+		next, _, err := p.Next(e, event, at())
+		if err != nil {
+			t.Fatalf("%T: %v", event, err)
+		}
+		return next
+	}
+
+	for name, e := range map[string]Entry{
+		"it is sent":                after(policy(), marked, StageOut{Token: token}),
+		"it is unparked":            after(policy(), parked, Unparked{}),
+		"it is verified in vain":    after(policy(verifiable), restored, Verified{}),
+		"a failover has delayed it": DecideAfterFailover(policy(verifiable), parked),
+	} {
+		if !e.TurnWaitSince.IsZero() || IsLongTurn(e) {
+			t.Errorf("%s, but it still waits: %+v", name, e)
+		}
+	}
 }

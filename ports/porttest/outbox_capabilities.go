@@ -62,7 +62,7 @@ func testChangesShareATransaction(t *testing.T, f OutboxFactory) {
 
 	refusal, other := errors.New("refused"), neighbours()[0]
 	changes := []*storage.LaneChange{
-		{Lane: home(), Apply: func(w storage.SharedLaneWriter) error { return w.SettleHook("ob_run", "b", true, time.Time{}) }},
+		{Lane: home(), Apply: func(w storage.SharedLaneWriter) error { return w.SettleHook("ob_run", "b", true, time.Time{}, "") }},
 		{Lane: neighbours()[1], Apply: func(storage.SharedLaneWriter) error { return refusal }},
 		{Lane: other, Apply: func(w storage.SharedLaneWriter) error { return w.Insert(prompt(other, "ob_1")) }},
 	}
@@ -97,7 +97,7 @@ func testLastSeqChangesWithAnInsert(t *testing.T, f OutboxFactory) {
 	first := last()
 	same(t, "without a change", last(), first)
 
-	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_1", outbox.StatusDelivered)) })
+	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_1", outbox.StatusDelivered, moment(30))) })
 	p.insert(prompt(home(), "ob_2"))
 	if second := last(); first == 0 || second == first {
 		t.Errorf("two inserts gave %d and %d", first, second)

@@ -264,6 +264,6 @@ func testDueChanges(t *testing.T, f OutboxFactory) {
 
 	p.must(p.store.Hold(t.Context(), "w", outbox.Hold{Reason: "no rule of a store"}))
 	check("hold", -1)
-	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_2", outbox.StatusDelivered)) })
+	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_2", outbox.StatusDelivered, moment(30))) })
 	check("removal")
 }

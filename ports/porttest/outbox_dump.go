@@ -115,7 +115,7 @@ type bareEntry outbox.Entry
 func recordLine(record storage.DeliveredRecord) string {
 	line := entryLine(record.Entry)
 	record.Entry = outbox.Entry{}
-	return fmt.Sprintf("%v %v %q %v %d of %s", record.At, record.HookDone, record.HookOwner, record.HookUntil, record.HookRuns, line)
+	return fmt.Sprintf("%v %v %q %v %d %q of %s", record.At, record.HookDone, record.HookOwner, record.HookUntil, record.HookRuns, record.HookError, line)
 }
 
 // dueLines lists due lanes in their order, and demands that those come first that

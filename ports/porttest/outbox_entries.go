@@ -71,7 +71,7 @@ func testEntrySeq(t *testing.T, f OutboxFactory) {
 			same(t, "after the last one", idsIn(found), []string{id})
 			last = found[0].Seq
 		})
-		p.lane(neighbours()[i], func(w storage.LaneWriter) { done(w.Remove(id, outbox.StatusDismissed)) })
+		p.lane(neighbours()[i], func(w storage.LaneWriter) { done(w.Remove(id, outbox.StatusDismissed, moment(30))) })
 		p.reopen()
 	}
 }
@@ -171,14 +171,14 @@ func testEntryRemove(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.insert(prompt(home(), "ob_1"), prompt(home(), "ob_2"), prompt(home(), "ob_3"))
 	p.lane(home(), func(w storage.LaneWriter) {
-		done(w.Remove("ob_2", outbox.StatusDelivered))
+		done(w.Remove("ob_2", outbox.StatusDelivered, moment(30)))
 		same(t, "inside", idsIn(one(w.Heads())), []string{"ob_1", "ob_3"})
 		same(t, "gone", found(w.Entry("ob_2")), nil)
 		same(t, "held", one(w.Held()), 2)
 	})
 	p.lane(home(), func(w storage.LaneWriter) {
-		done(w.Remove("ob_1", outbox.StatusDelivered))
-		done(w.Remove("ob_3", outbox.StatusDismissed))
+		done(w.Remove("ob_1", outbox.StatusDelivered, moment(30)))
+		done(w.Remove("ob_3", outbox.StatusDismissed, moment(30)))
 		same(t, "held at last", one(w.Held()), 0)
 	})
 	p.view(func(r storage.OutboxReader) { same(t, "left", entries(r, storage.EntryQuery{}), nil) })
@@ -207,7 +207,7 @@ func testEntryApart(t *testing.T, f OutboxFactory) {
 	})
 
 	p.lane(home(), func(w storage.LaneWriter) {
-		done(w.Remove("ob_home", outbox.StatusDismissed))
+		done(w.Remove("ob_home", outbox.StatusDismissed, moment(30)))
 		done(w.DropLease())
 	})
 
@@ -231,8 +231,8 @@ func testEntryMisuse(t *testing.T, f OutboxFactory) {
 		"put of an unknown entry":   func(w storage.LaneWriter) error { return w.Put(prompt(home(), "ob_new")) },
 		"put in another lane":       func(w storage.LaneWriter) error { return w.Put(stranger) },
 		"put of another lane":       func(w storage.LaneWriter) error { return w.Put(prompt(home(), "ob_n1")) },
-		"removal of none":           func(w storage.LaneWriter) error { return w.Remove("ob_new", outbox.StatusDismissed) },
-		"removal in another lane":   func(w storage.LaneWriter) error { return w.Remove("ob_n1", outbox.StatusDismissed) },
+		"removal of none":           func(w storage.LaneWriter) error { return w.Remove("ob_new", outbox.StatusDismissed, moment(30)) },
+		"removal in another lane":   func(w storage.LaneWriter) error { return w.Remove("ob_n1", outbox.StatusDismissed, moment(30)) },
 		"dedupe of another lane":    func(w storage.LaneWriter) error { return w.PutDedupe(dedupe(neighbours()[0], "d", "ob_n1")) },
 		"delivered in another lane": func(w storage.LaneWriter) error { return w.PutDelivered(receipt(stranger, moment(1))) },
 	} {

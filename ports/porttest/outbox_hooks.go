@@ -3,6 +3,7 @@ package porttest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,9 +15,12 @@ func hookTopics() []outboxTopic {
 	return []outboxTopic{
 		{"finishing an entry leaves a delivered record", testDelivered},
 		{"due hooks are listed oldest first", testDueHooks},
+		{"due hooks are selected by workspace", testDueHooksOfWorkspaces},
 		{"a claimed hook is not due", testClaimHook},
 		{"a settled hook is postponed or done", testSettleHook},
 		{"one of racing workers claims a hook", testHookRacers},
+		{"hook routes are stored and replaced", testHookRoutes},
+		{"no update of the hook routes is lost", testHookRoutesRacers},
 	}
 }
 
@@ -27,12 +31,12 @@ func testDelivered(t *testing.T, f OutboxFactory) {
 	e := everything(home(), "ob_1")
 	p.insert(e, prompt(home(), "ob_2"))
 	record := storage.DeliveredRecord{
-		Entry: e, At: moment(50), HookOwner: "host ü 1", HookUntil: moment(60), HookRuns: 1 << 20,
+		Entry: e, At: moment(50), HookOwner: "host ü 1", HookUntil: moment(60), HookRuns: 1 << 20, HookError: "failed — ü",
 	}
 
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.PutDelivered(record))
-		done(w.Remove("ob_1", outbox.StatusDelivered))
+		done(w.Remove("ob_1", outbox.StatusDelivered, moment(30)))
 		same(t, "left", idsIn(one(w.Heads())), []string{"ob_2"})
 	})
 	p.reopen()
@@ -47,10 +51,10 @@ func testDelivered(t *testing.T, f OutboxFactory) {
 	ended.HookDone, ended.HookOwner = true, "a" // a worker without a hook
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.PutDelivered(ended))
-		done(w.Remove("ob_2", outbox.StatusDelivered))
+		done(w.Remove("ob_2", outbox.StatusDelivered, moment(30)))
 	})
 
-	p.must(p.store.SettleHook(t.Context(), "ob_2", "a", false, moment(0))) // has no claim to end
+	p.must(p.store.SettleHook(t.Context(), "ob_2", "a", false, moment(0), "")) // has no claim to end
 	p.view(func(r storage.OutboxReader) {
 		same(t, "SettleHook must leave a finished hook alone: DueHooks", hooks(r, moment(1000), 9), []storage.DeliveredRecord{record})
 	})
@@ -113,8 +117,50 @@ func testDueHooks(t *testing.T, f OutboxFactory) {
 		same(t, "due with a limit", hooks(r, moment(100), 3), want[:3])
 		same(t, "due a moment earlier", len(hooks(r, moment(99), 9)), 3)
 		same(t, "none", hooks(r, moment(100), 0), nil)
-		same(t, "due, or set far ahead", bareRecords(one(r.DueHooks(moment(99), moment(100), 9))), slices.Delete(all, 1, 2))
-		same(t, "due, or set further ahead", len(one(r.DueHooks(moment(99), moment(101), 9))), 3)
+		same(t, "due, or set far ahead", bareRecords(one(r.DueHooks(storage.WorkspaceFilter{}, moment(99), moment(100), 9))), slices.Delete(all, 1, 2))
+		same(t, "due, or set further ahead", len(one(r.DueHooks(storage.WorkspaceFilter{}, moment(99), moment(101), 9))), 3)
+	})
+}
+
+// only returns a filter for the named workspaces.
+func only(workspaces ...string) storage.WorkspaceFilter {
+	return storage.WorkspaceFilter{Wants: func(workspace string) bool { return slices.Contains(workspaces, workspace) }, Prefixes: workspaces}
+}
+
+// Rules: OUT-7.12
+func testDueHooksOfWorkspaces(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	for i, workspace := range []string{"a", "team-2", "team", "Team-1", "team-1", "ü 'x'", "team-2", "team-1", "team-1", "z"} {
+		record := receipt(prompt(outbox.Lane{Workspace: workspace, Session: "s"}, fmt.Sprint(i)), moment(int64(i)))
+		switch i {
+		case 6:
+			record.HookUntil = moment(1000) // after beyond
+		case 7:
+			record.HookUntil = moment(101)
+		case 8:
+			record.HookDone = true
+		}
+		p.deliver(record)
+	}
+
+	isTeam := func(workspace string) bool { return strings.HasPrefix(workspace, "team-") }
+	endsInOne := func(workspace string) bool { return strings.HasSuffix(workspace, "-1") }
+	p.view(func(r storage.OutboxReader) {
+		due := func(filter storage.WorkspaceFilter, limit int) (ids string) {
+			for _, record := range one(r.DueHooks(filter, moment(100), moment(999), limit)) {
+				ids += record.Entry.ID
+			}
+			return ids
+		}
+		same(t, "all", due(storage.WorkspaceFilter{}, 9), "01234569")
+		same(t, "one name", due(only("team"), 9), "2")
+		same(t, "the limit counts only selected records", due(only("z"), 1), "9")
+		same(t, "several names, the oldest first", due(only("z", "ü 'x'", "team-2"), 3), "156")
+		same(t, "a name without records", due(only("tea"), 9), "")
+		same(t, "no name", due(only(), 9), "")
+		same(t, "a prefix", due(storage.WorkspaceFilter{Wants: isTeam, Prefixes: []string{"team-"}}, 9), "146")
+		same(t, "overlapping prefixes", due(storage.WorkspaceFilter{Wants: isTeam, Prefixes: []string{"team-", "t"}}, 9), "146")
+		same(t, "an empty prefix", due(storage.WorkspaceFilter{Wants: endsInOne, Prefixes: []string{""}}, 9), "34")
 	})
 }
 
@@ -146,15 +192,15 @@ func testClaimHook(t *testing.T, f OutboxFactory) {
 		same(t, "hooks later", hooks(r, moment(35), 1), []storage.DeliveredRecord{*now("b", 35, 2)})
 	})
 
-	p.must(p.store.SettleHook(t.Context(), "ob_1", "b", false, moment(99)))
+	p.must(p.store.SettleHook(t.Context(), "ob_1", "b", false, moment(99), ""))
 	p.claims(claimed("ob_1", "b", moment(35)), "a", 60, nil)
 	p.claims(claimed("ob_1", "", moment(99)), "a", 60, now("a", 60, 3))
-	p.must(p.store.SettleHook(t.Context(), "ob_1", "a", true, moment(0)))
+	p.must(p.store.SettleHook(t.Context(), "ob_1", "a", true, moment(0), ""))
 	p.claims(claimed("ob_1", "a", moment(60)), "a", 1001, nil)
 	p.claims(claimed("ob_1", "", time.Time{}), "b", 1001, nil)
 }
 
-// Rules: OUT-7.4, OUT-7.5
+// Rules: OUT-7.4, OUT-7.5, OUT-7.13
 func testSettleHook(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	ctx := t.Context()
@@ -165,31 +211,34 @@ func testSettleHook(t *testing.T, f OutboxFactory) {
 		p.view(func(r storage.OutboxReader) { same(t, what, hooks(r, moment(until), 1), want) })
 	}
 
-	p.must(p.store.SettleHook(ctx, "ob_absent", "a", true, moment(0)))
+	p.must(p.store.SettleHook(ctx, "ob_absent", "a", true, moment(0), ""))
 	record.HookOwner, record.HookUntil, record.HookRuns = "a", moment(20), 1
 	p.claims(claimed("ob_1", "", time.Time{}), "a", 20, &record)
-	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0)))
-	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(999)))
+	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0), ""))
+	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(999), "of another owner"))
 	now("settled by another owner", 20, record)
 
-	record.HookOwner, record.HookUntil = "", moment(40)
-	p.must(p.store.SettleHook(ctx, "ob_1", "a", false, moment(40)))
+	record.HookOwner, record.HookUntil, record.HookError = "", moment(40), strings.Repeat("👋", outbox.MaxErrorBytes/4)
+	p.must(p.store.SettleHook(ctx, "ob_1", "a", false, moment(40), record.HookError))
 	now("again later", 40, record)
 	p.view(func(r storage.OutboxReader) { same(t, "not before", idOf(hooks(r, moment(39), 1)), "ob_2") })
 
 	record.HookOwner, record.HookUntil, record.HookRuns = "b", moment(50), 2
 	p.claims(claimed("ob_1", "", moment(40)), "b", 50, &record)
-	p.must(p.store.SettleHook(ctx, "ob_1", "a", true, moment(0)))
+	p.must(p.store.SettleHook(ctx, "ob_1", "a", true, moment(0), ""))
 	now("settled by its last owner", 50, record)
 
-	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0))) // even past its time
+	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0), "to be ignored")) // even past its time
 	p.reopen()
 	p.view(func(r storage.OutboxReader) {
 		same(t, "done", idOf(hooks(r, moment(1000), 1)), "ob_2")
 		same(t, "the other", bare(hooks(r, moment(1000), 1)[0].Entry), everything(home(), "ob_2"))
+		if prompts, ok := r.(storage.PromptReader); ok {
+			same(t, "HookError of a finished hook", found(prompts.Prompt("ob_1")).HookError, "")
+		}
 	})
 
-	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(60)))
+	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(60), ""))
 	p.view(func(r storage.OutboxReader) {
 		same(t, "SettleHook must leave a finished hook alone: DueHooks", idOf(hooks(r, moment(1000), 1)), "ob_2")
 	})
@@ -232,4 +281,39 @@ func testHookRacers(t *testing.T, f OutboxFactory) {
 		p.view(func(r storage.OutboxReader) { seen = hooks(r, moment(until), 1)[0] })
 		same(t, "runs", seen.HookRuns, round+1)
 	}
+}
+
+// Rules: OUT-7.11
+func testHookRoutes(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	same(t, "routes at first", len(answer(p.store.HookRoutes(t.Context()))(t)), 0)
+	if finder, ok := p.place.(OutboxFinder); ok {
+		same(t, "reading the routes has created a database", finder.Exists(t), false)
+	}
+
+	const expiry = 1 << 33 // so far away that no store may forget the routes
+	var before outbox.HookRoutes
+	for _, routes := range []outbox.HookRoutes{{"": expiry, "ü 'x' *": expiry + 1}, {"w": expiry + 2}} {
+		p.must(p.store.UpdateHookRoutes(t.Context(), func(old outbox.HookRoutes) outbox.HookRoutes {
+			same(t, "the routes that change gets", fmt.Sprint(old), fmt.Sprint(before))
+			return routes
+		}))
+		p.reopen()
+		same(t, "stored routes", answer(p.store.HookRoutes(t.Context()))(t), routes)
+		before = routes
+	}
+}
+
+// Rules: OUT-7.11
+func testHookRoutesRacers(t *testing.T, f OutboxFactory) {
+	const racers = 4
+	p := newOutboxSite(t, f)
+	p.insert(prompt(home(), "ob_1")) // creates the database
+	stores := []OutboxStore{p.store, p.another()}
+	together(t, racers, func(i int) error {
+		return stores[i%2].UpdateHookRoutes(t.Context(), func(old outbox.HookRoutes) outbox.HookRoutes {
+			return old.Renew([]string{fmt.Sprint("w", i)}, time.Unix(1<<33, 0))
+		})
+	})
+	same(t, "routes", len(answer(p.store.HookRoutes(t.Context()))(t)), racers)
 }

@@ -110,7 +110,7 @@ func testDistantUpkeep(t *testing.T, f OutboxFactory) {
 
 	p.view(func(r storage.OutboxReader) {
 		dueAt := func(ms int64) []storage.DeliveredRecord {
-			return bareRecords(one(r.DueHooks(distantMoment(ms), distantMoment(99), 9)))
+			return bareRecords(one(r.DueHooks(storage.WorkspaceFilter{}, distantMoment(ms), distantMoment(99), 9)))
 		}
 		same(t, "Leases", one(r.Leases()), []storage.LaneLease{lease})
 		same(t, "Holds", one(r.Holds()), []storage.WorkspaceHold{{Workspace: lane.Workspace, Hold: hold}})

@@ -102,7 +102,7 @@ func (p *outboxSite) pages(all []outbox.Entry) {
 		walked = append(walked, idsIn(page)...)
 		last := page[len(page)-1]
 		query.AfterSeq = last.Seq
-		p.lane(last.Lane(), func(w storage.LaneWriter) { done(w.Remove(last.ID, outbox.StatusDismissed)) })
+		p.lane(last.Lane(), func(w storage.LaneWriter) { done(w.Remove(last.ID, outbox.StatusDismissed, moment(30))) })
 	}
 	same(p.t, "walked", walked, idsIn(all))
 }
@@ -154,7 +154,7 @@ func testUnreadable(t *testing.T, f OutboxFactory) {
 		same(t, "text in heads", heads[1].Text, "")
 		same(t, "held", one(w.Held()), 3)
 		checkBroken(*found(w.Entry("ob_2")))
-		done(w.Remove("ob_2", outbox.StatusDismissed))
+		done(w.Remove("ob_2", outbox.StatusDismissed, moment(30)))
 		same(t, "final", found(w.Dedupe("d")).Final, outbox.StatusDismissed)
 		same(t, "held after the removal", one(w.Held()), 2)
 	})

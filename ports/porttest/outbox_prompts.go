@@ -84,7 +84,7 @@ func testFingerprint(t *testing.T, f OutboxFactory) {
 		{"a change of the oldest prompt", put("ob_oldest"), true},
 		{"a change of the newest prompt", put("ob_newest"), true},
 		{"a new prompt", func(w storage.LaneWriter) { done(w.Insert(prompt(home(), "ob_new"))) }, true},
-		{"a removal", func(w storage.LaneWriter) { done(w.Remove("ob_oldest", "dismissed")) }, true},
+		{"a removal", func(w storage.LaneWriter) { done(w.Remove("ob_oldest", "dismissed", moment(30))) }, true},
 	} {
 		before := fingerprint()
 		p.lane(home(), step.change)

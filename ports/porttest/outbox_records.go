@@ -3,6 +3,7 @@ package porttest
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -13,6 +14,7 @@ func recordTopics() []outboxTopic {
 		{"dedupe records are stored and replaced", testOutboxDedupe},
 		{"removing an entry changes only its dedupe record", testFinal},
 		{"old records are forgotten", testOutboxForget},
+		{"a dedupe record is kept from the removal of its entry on", testForgetFromRemoval},
 		{"records of living entries are never forgotten", testForgetLiving},
 		{"records are forgotten up to a limit", testForgetLimit},
 	}
@@ -22,7 +24,7 @@ func recordTopics() []outboxTopic {
 func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	record := outbox.Dedupe{
-		Lane: home(), ClientMessageID: "d", EntryID: "ob_1", Digest: "0af", AcceptedAt: moment(3), Final: outbox.StatusDelivered,
+		Lane: home(), ClientMessageID: "d", EntryID: "ob_1", Digest: "0af", AcceptedAt: moment(3), Final: outbox.StatusDelivered, EndedAt: moment(4),
 	}
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "none", found(w.Dedupe("d")), nil)
@@ -61,27 +63,29 @@ func testFinal(t *testing.T, f OutboxFactory) {
 			}
 		}
 		done(w.PutDedupe(dedupe(home(), "d2", "ob_later"))) // accepted again
-		done(w.PutDedupe(dedupe(home(), "\treceiver ob_1", "ob_1")))
+		done(w.PutDedupe(dedupe(home(), "second", "ob_1")))
 	})
 	p.lane(other, func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(other, "d", "ob_1"))) })
 
 	p.lane(home(), func(w storage.LaneWriter) {
-		done(w.Remove("ob_1", outbox.StatusDelivered))
-		done(w.Remove("ob_2", outbox.StatusDismissed))
-		done(w.Remove("ob_4", outbox.StatusDismissed)) // has no record
-		done(w.Remove("ob_5", outbox.StatusDismissed)) // has none any more
+		done(w.Remove("ob_1", outbox.StatusDelivered, moment(30)))
+		done(w.Remove("ob_2", outbox.StatusDismissed, moment(30)))
+		done(w.Remove("ob_4", outbox.StatusDismissed, moment(30))) // has no record
+		done(w.Remove("ob_5", outbox.StatusDismissed, moment(30))) // has none any more
 	})
 
 	final := func(message, entry, final string) *outbox.Dedupe {
 		record := dedupe(home(), message, entry)
-		record.Final = final
+		if final != "" {
+			record.Final, record.EndedAt = final, moment(30)
+		}
 		return &record
 	}
 	p.reopen()
 
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "delivered", found(w.Dedupe("d")), final("d", "ob_1", outbox.StatusDelivered))
-		same(t, "a second one", found(w.Dedupe("\treceiver ob_1")), final("\treceiver ob_1", "ob_1", outbox.StatusDelivered))
+		same(t, "a second one", found(w.Dedupe("second")), final("second", "ob_1", outbox.StatusDelivered))
 		same(t, "dismissed", found(w.Dedupe("e")), final("e", "ob_2", outbox.StatusDismissed))
 		same(t, "living", found(w.Dedupe("ü")), final("ü", "ob_3", ""))
 		same(t, "of a later entry", found(w.Dedupe("d2")), final("d2", "ob_later", ""))
@@ -100,11 +104,11 @@ func (p *outboxSite) aged(id string, ms int64) {
 	p.deliver(record)
 }
 
-// settled stores a dedupe record whose entry is gone.
+// settled stores a dedupe record whose entry has ended at a time, long after it was accepted.
 func (p *outboxSite) settled(message string, ms int64) {
 	p.t.Helper()
 	record := dedupe(home(), message, "ob_"+message)
-	record.AcceptedAt, record.Final = moment(ms), outbox.StatusDismissed
+	record.AcceptedAt, record.Final, record.EndedAt = moment(-ms), outbox.StatusDismissed, moment(ms)
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutDedupe(record)) })
 }
 
@@ -155,6 +159,25 @@ func testOutboxForget(t *testing.T, f OutboxFactory) {
 	p.forgets(1000, 9, 3)
 	p.forgettable(0)
 	p.forgets(1000, 9, 0)
+}
+
+// Rules: OUT-1.6
+func testForgetFromRemoval(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	p.lane(home(), func(w storage.LaneWriter) {
+		done(w.Insert(prompt(home(), "ob_1")))
+		done(w.PutDedupe(dedupe(home(), "d", "ob_1")))
+	})
+	p.lane(home(), func(w storage.LaneWriter) {
+		done(w.Remove("ob_1", outbox.StatusDelivered, moment(500).Add(time.Microsecond)))
+	})
+
+	p.lane(home(), func(w storage.LaneWriter) {
+		same(t, "EndedAt, cut to milliseconds", found(w.Dedupe("d")).EndedAt, moment(500))
+	})
+	p.forgettable(500)
+	p.forgets(500, 9, 0)
+	p.forgets(501, 9, 1)
 }
 
 // Rules: OUT-7.6

@@ -30,9 +30,9 @@ func (l *ledger) order(t *testing.T, p *outboxSite) {
 	case 5, 6, 7:
 		l.claim(t, p)
 	case 8, 9:
-		id, owner, done, again := l.record(), l.owner(), l.rng.IntN(3) == 0, l.moment()
-		l.note("SettleHook %s by %s: %v %v", id, owner, done, again)
-		p.must(p.store.SettleHook(ctx, id, owner, done, again))
+		id, owner, done, again, failure := l.record(), l.owner(), l.rng.IntN(3) == 0, l.moment(), l.lastError()
+		l.note("SettleHook %s by %s: %v %v %q", id, owner, done, again, failure)
+		p.must(p.store.SettleHook(ctx, id, owner, done, again, failure))
 	case 10:
 		before, limit := l.moment(), l.rng.IntN(5)
 		l.note("Forget %d before %v: %d", limit, before, answer(p.store.Forget(ctx, before, limit))(t))
@@ -97,7 +97,8 @@ func (l *ledger) question(r storage.OutboxReader) {
 		l.list(r)
 	case 3:
 		now, beyond, limit := l.moment(), l.moment(), l.rng.IntN(5)
-		l.note("DueHooks at %v, beyond %v, up to %d: %s", now, beyond, limit, joined(one(r.DueHooks(now, beyond, limit)), recordLine))
+		filter := pick(&l.script, []storage.WorkspaceFilter{{}, only(l.workspace()), only(l.workspace(), l.workspace())})
+		l.note("DueHooks of %q at %v, beyond %v, up to %d: %s", filter.Prefixes, now, beyond, limit, joined(one(r.DueHooks(filter, now, beyond, limit)), recordLine))
 	case 4:
 		before := l.moment()
 		l.note("Forgettable before %v: %v", before, one(r.Forgettable(before)))

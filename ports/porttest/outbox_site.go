@@ -189,6 +189,7 @@ func everything(lane outbox.Lane, id string) outbox.Entry {
 		Attempts: 3, AttemptNo: min(1<<40, math.MaxInt), FailedNo: min(1<<40, math.MaxInt) - 1, LastAttemptAt: moment(4), VerifyAttempts: 5, TransientFails: 6,
 		NextAttemptAt: moment(7), PriorSince: moment(8), Deliverer: "exec", PeerID: "msg_9",
 		ParkedFrom: outbox.StatusVerifying, ParkedError: "before it was parked", SendToken: "token of a send",
+		TurnWaitSince: moment(3), SameTextSent: true, Receiver: "0123456789abcdef",
 	}
 }
 
@@ -219,7 +220,7 @@ func (p *outboxSite) deliver(records ...storage.DeliveredRecord) {
 
 // hooks returns the records whose hook is due.
 func hooks(r storage.OutboxReader, now time.Time, limit int) []storage.DeliveredRecord {
-	return bareRecords(one(r.DueHooks(now, moment(1<<40), limit)))
+	return bareRecords(one(r.DueHooks(storage.WorkspaceFilter{}, now, moment(1<<40), limit)))
 }
 
 func bareRecords(list []storage.DeliveredRecord) []storage.DeliveredRecord {
@@ -248,7 +249,7 @@ func (p *outboxSite) verbs(ctx context.Context) map[string]func() error {
 			_, _, err := s.ClaimHook(ctx, claimed("ob_gone", "", time.Time{}), "a", moment(9))
 			return err
 		},
-		"SettleHook": func() error { return s.SettleHook(ctx, "ob_run", "b", true, moment(0)) },
+		"SettleHook": func() error { return s.SettleHook(ctx, "ob_run", "b", true, moment(0), "") },
 		"Forget":     func() error { _, err := s.Forget(ctx, moment(1_000_000), 100); return err },
 		"Count":      func() error { return s.Count(ctx, map[string]int64{"sent": 2}, map[string]int64{"last": 9}) },
 	}
@@ -269,7 +270,7 @@ func (p *outboxSite) furnish() {
 	}
 
 	final := dedupe(home(), "e", "ob_old")
-	final.Final = outbox.StatusDismissed
+	final.Final, final.EndedAt = outbox.StatusDismissed, moment(22)
 	running := receipt(everything(home(), "ob_run"), moment(31))
 	running.HookOwner, running.HookUntil, running.HookRuns = "b", moment(500), 3
 	ended := receipt(prompt(home(), "ob_done"), moment(32))

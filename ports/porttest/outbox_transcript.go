@@ -130,6 +130,7 @@ func (l *ledger) entry(lane outbox.Lane, id string) outbox.Entry {
 	e.AcceptedAt = moment(l.rng.Int64N(40))
 	e.LastAttemptAt, e.NextAttemptAt, e.PriorSince = l.moment(), l.moment(), l.moment()
 	e.Deliverer, e.PeerID = pick(&l.script, []string{"", "exec"}), pick(&l.script, []string{"", "msg_1"})
+	e.TurnWaitSince, e.SameTextSent, e.Receiver = l.moment(), l.rng.IntN(2) == 0, pick(&l.script, []string{"", "0af"})
 	return e
 }
 
@@ -186,8 +187,9 @@ func (l *ledger) insert(w storage.LaneWriter, lane outbox.Lane) {
 
 func (l *ledger) remove(w storage.LaneWriter, id string) {
 	final := pick(&l.script, []string{outbox.StatusDelivered, outbox.StatusDismissed})
-	l.note("Remove %s, %s", id, final)
-	done(w.Remove(id, final))
+	at := l.fresh()
+	l.note("Remove %s, %s at %v", id, final, at)
+	done(w.Remove(id, final, at))
 }
 
 // finish stores a delivered record of an entry.
@@ -195,6 +197,7 @@ func (l *ledger) finish(w storage.LaneWriter, id string) {
 	record := storage.DeliveredRecord{Entry: bare(l.stored(w, id)), At: l.fresh(), HookDone: l.rng.IntN(3) == 0}
 	if !record.HookDone && l.rng.IntN(2) == 0 {
 		record.HookOwner, record.HookUntil, record.HookRuns = l.owner(), l.moment(), l.rng.IntN(3)
+		record.HookError = l.lastError()
 	}
 	l.note("PutDelivered %s", recordLine(record))
 	l.gone = append(slices.Clip(l.gone), id)

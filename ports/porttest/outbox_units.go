@@ -45,7 +45,7 @@ func testOutboxMissing(t *testing.T, f OutboxFactory) {
 		same(t, "due lanes", dueLines(r, moment(0), moment(9)), nil)
 		same(t, "leases", one(r.Leases()), nil)
 		same(t, "hold", heldIn(r, "w"), nil)
-		same(t, "hooks", one(r.DueHooks(moment(0), moment(0), 9)), nil)
+		same(t, "hooks", one(r.DueHooks(storage.WorkspaceFilter{}, moment(0), moment(0), 9)), nil)
 		same(t, "forgettable", one(r.Forgettable(moment(0))), false)
 		same(t, "figures", figures(r), nil)
 	})
@@ -58,7 +58,7 @@ func testOutboxMissing(t *testing.T, f OutboxFactory) {
 	same(t, "cleaned", answer(p.store.Clean(ctx, "w", moment(0)))(t), 0)
 	same(t, "kept", answer(p.store.Renew(ctx, storage.LaneLease{Lane: home(), Lease: turn("t")}, moment(9)))(t), false)
 	same(t, "forgotten", answer(p.store.Forget(ctx, moment(0), 9))(t), 0)
-	p.must(p.store.SettleHook(ctx, "ob_1", "a", true, moment(0)))
+	p.must(p.store.SettleHook(ctx, "ob_1", "a", true, moment(0), ""))
 	_, claimed, err := p.store.ClaimHook(ctx, claimed("ob_1", "", time.Time{}), "a", moment(9))
 	p.must(err)
 	same(t, "claimed", claimed, false)
@@ -89,7 +89,7 @@ func laneChanges() map[string]func(storage.LaneWriter) {
 	return map[string]func(storage.LaneWriter){
 		"Insert":    func(w storage.LaneWriter) { done(w.Insert(prompt(home(), "ob_new"))) },
 		"Put":       func(w storage.LaneWriter) { done(w.Put(everything(home(), "ob_1"))) },
-		"Remove":    func(w storage.LaneWriter) { done(w.Remove("ob_2", outbox.StatusDelivered)) },
+		"Remove":    func(w storage.LaneWriter) { done(w.Remove("ob_2", outbox.StatusDelivered, moment(30))) },
 		"PutDedupe": func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(home(), "new", "ob_1"))) },
 		"PutDedupe of a known id": func(w storage.LaneWriter) {
 			done(w.PutDedupe(dedupe(home(), "e", "ob_1")))
@@ -98,7 +98,7 @@ func laneChanges() map[string]func(storage.LaneWriter) {
 		"DropLease": func(w storage.LaneWriter) { done(w.DropLease()) },
 		"PutDelivered": func(w storage.LaneWriter) {
 			done(w.PutDelivered(receipt(prompt(home(), "ob_1"), moment(3))))
-			done(w.Remove("ob_1", outbox.StatusDelivered))
+			done(w.Remove("ob_1", outbox.StatusDelivered, moment(30)))
 		},
 	}
 }

@@ -118,8 +118,7 @@
 // Embed a [Store], a [Reader] or a [Writer], and override what you need. A wrapper keeps every feature, and sees each
 // transaction. For that it does without the [Shortcuts], which matter on a server. To change a backup, the clock or
 // anything else in [Capabilities], override the method Capabilities and set that field. A method Backup or Clock on
-// the wrapper is never called. The outbox reads and writes its states through [Capabilities.States], so set that field
-// to the wrapper if it must see those transactions too.
+// the wrapper is never called.
 //
 // This times the writes of the inbox. Override View in the same way for its reads.
 //

@@ -49,7 +49,7 @@ func (s timed) UpdateLane(ctx context.Context, lane prompts.Lane, fn func(storag
 	return s.Store.UpdateLane(ctx, lane, fn)
 }
 
-// Each of the remaining methods is a small write of the outbox that commits by itself.
+// Each of the remaining methods is a small transaction of the outbox.
 
 func (s timed) Hold(ctx context.Context, workspace string, hold prompts.Hold) error {
 	defer s.since(time.Now(), "Hold")
@@ -76,9 +76,9 @@ func (s timed) ClaimHook(ctx context.Context, seen storage.DeliveredRecord, owne
 	return s.Store.ClaimHook(ctx, seen, owner, until)
 }
 
-func (s timed) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
+func (s timed) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time, failure string) error {
 	defer s.since(time.Now(), "SettleHook")
-	return s.Store.SettleHook(ctx, entryID, owner, done, again)
+	return s.Store.SettleHook(ctx, entryID, owner, done, again, failure)
 }
 
 func (s timed) Forget(ctx context.Context, before time.Time, limit int) (int, error) {
@@ -89,6 +89,16 @@ func (s timed) Forget(ctx context.Context, before time.Time, limit int) (int, er
 func (s timed) Count(ctx context.Context, add, marks map[string]int64) error {
 	defer s.since(time.Now(), "Count")
 	return s.Store.Count(ctx, add, marks)
+}
+
+func (s timed) HookRoutes(ctx context.Context) (prompts.HookRoutes, error) {
+	defer s.since(time.Now(), "HookRoutes")
+	return s.Store.HookRoutes(ctx)
+}
+
+func (s timed) UpdateHookRoutes(ctx context.Context, change func(prompts.HookRoutes) prompts.HookRoutes) error {
+	defer s.since(time.Now(), "UpdateHookRoutes")
+	return s.Store.UpdateHookRoutes(ctx, change)
 }
 
 // This wrapper times each transaction of the inbox and the outbox. Any other store can take the place of the one in

@@ -49,7 +49,7 @@ func (NoOutbox) ClaimHook(context.Context, DeliveredRecord, string, time.Time) (
 }
 
 // SettleHook returns [ErrNoOutbox].
-func (NoOutbox) SettleHook(context.Context, string, string, bool, time.Time) error {
+func (NoOutbox) SettleHook(context.Context, string, string, bool, time.Time, string) error {
 	return ErrNoOutbox
 }
 
@@ -59,17 +59,28 @@ func (NoOutbox) Forget(context.Context, time.Time, int) (int, error) { return 0,
 // Count returns [ErrNoOutbox].
 func (NoOutbox) Count(context.Context, map[string]int64, map[string]int64) error { return ErrNoOutbox }
 
+// HookRoutes returns no routes.
+func (NoOutbox) HookRoutes(context.Context) (outbox.HookRoutes, error) { return nil, nil }
+
+// UpdateHookRoutes returns [ErrNoOutbox], and does not run its function.
+func (NoOutbox) UpdateHookRoutes(context.Context, func(outbox.HookRoutes) outbox.HookRoutes) error {
+	return ErrNoOutbox
+}
+
 // emptyOutbox is an [OutboxReader] that finds nothing.
 type emptyOutbox struct{}
 
-func (emptyOutbox) DueLanes(_, _ time.Time, _ func(DueLane) bool) error       { return nil }
-func (emptyOutbox) Leases() ([]LaneLease, error)                              { return nil, nil }
-func (emptyOutbox) Entries(EntryQuery) ([]outbox.Entry, error)                { return nil, nil }
-func (emptyOutbox) Holds() ([]WorkspaceHold, error)                           { return nil, nil }
-func (emptyOutbox) DueHooks(_, _ time.Time, _ int) ([]DeliveredRecord, error) { return nil, nil }
-func (emptyOutbox) Forgettable(time.Time) (bool, error)                       { return false, nil }
-func (emptyOutbox) Figures() (map[string]int64, error)                        { return map[string]int64{}, nil }
+func (emptyOutbox) DueLanes(_, _ time.Time, _ func(DueLane) bool) error { return nil }
+func (emptyOutbox) Leases() ([]LaneLease, error)                        { return nil, nil }
+func (emptyOutbox) Entries(EntryQuery) ([]outbox.Entry, error)          { return nil, nil }
+func (emptyOutbox) Holds() ([]WorkspaceHold, error)                     { return nil, nil }
+func (emptyOutbox) Forgettable(time.Time) (bool, error)                 { return false, nil }
+func (emptyOutbox) Figures() (map[string]int64, error)                  { return map[string]int64{}, nil }
 
 func (emptyOutbox) DueLanesOf(_ func(string) bool, _, _ time.Time, _ func(DueLane) bool) error {
 	return nil
+}
+
+func (emptyOutbox) DueHooks(_ WorkspaceFilter, _, _ time.Time, _ int) ([]DeliveredRecord, error) {
+	return nil, nil
 }

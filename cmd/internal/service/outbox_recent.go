@@ -90,7 +90,7 @@ func (l *promptList) refresh(r storage.OutboxReader, now time.Time) error {
 	}
 
 	*l = promptList{}
-	entries, err := r.Entries(storage.EntryQuery{HeadsOnly: true, Limit: fingerprintedPrompts})
+	entries, err := readPrompts(r, storage.EntryQuery{HeadsOnly: true, Limit: fingerprintedPrompts})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package outbox
 
 import (
+	"database/sql"
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -66,11 +68,12 @@ func (w *laneWriter) Held() (n int, err error) {
 // Dedupe implements [storage.LaneReader].
 func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error) {
 	var accepted int64
+	var ended sql.NullInt64
 	err = w.tx.Scan(`
-SELECT entry_id, digest, final, accepted_ms FROM outbox_dedupe WHERE workspace = +? AND session = +? AND client_message_id = +?`,
-		w.laneArgs(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted}, func() (bool, error) {
+SELECT entry_id, digest, final, accepted_ms, ended_ms FROM outbox_dedupe WHERE workspace = +? AND session = +? AND client_message_id = +?`,
+		w.laneArgs(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted, &ended}, func() (bool, error) {
 			record.Lane, record.ClientMessageID = w.lane, clientMessageID
-			record.AcceptedAt = fromMS(accepted)
+			record.AcceptedAt, record.EndedAt = fromMS(accepted), fromNullMS(ended)
 			ok = true
 			return false, nil
 		})
@@ -103,12 +106,12 @@ func (w *laneWriter) Insert(entry outbox.Entry) error {
 	}
 	r := rowOf(entry) // named parameters would make an accept a tenth slower
 	_, err := w.tx.Exec(`
-INSERT INTO outbox_entry (version, workspace, session, id, waits, unknown, model, text, `+stateColumns+`)
-VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
-		r.Workspace, r.Session, r.ID, r.Waits, r.Unknown, r.Model, r.Text,
+INSERT INTO outbox_entry (version, workspace, session, id, waits, unknown, same_text_sent, model, text, `+stateColumns+`)
+VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		r.Workspace, r.Session, r.ID, r.Waits, r.Unknown, r.SameTextSent, r.Model, r.Text,
 		r.Status, r.SendToken, r.Attempts, r.AttemptNo, r.FailedNo, r.AttemptStart, r.VerifyAttempts,
 		r.TransientFails, r.Next, r.Accepted, r.PriorSince, r.Deliverer, r.PeerID, r.Reason, r.LastError,
-		r.ParkedFrom, r.ParkedError, r.ClientMessageID, r.UserID)
+		r.ParkedFrom, r.ParkedError, r.ClientMessageID, r.UserID, r.TurnWait, r.Receiver)
 	return err
 }
 
@@ -117,16 +120,16 @@ func (w *laneWriter) Put(entry outbox.Entry) error {
 	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
-	const columns = "waits, unknown, " + stateColumns
+	const columns = "waits, unknown, same_text_sent, " + stateColumns
 	return w.requireEntry(entry.ID)(sqltx.NamedExec(w.tx, "UPDATE outbox_entry SET version = version + 1, ("+columns+") = ("+namedParameters(columns)+`)
 WHERE +workspace = +:workspace AND +session = +:session AND id = +:id`, rowOf(entry)))
 }
 
 // Remove implements [storage.LaneWriter].
-func (w *laneWriter) Remove(entryID, final string) error {
+func (w *laneWriter) Remove(entryID, final string, at time.Time) error {
 	_, err := w.tx.Exec(`
-UPDATE outbox_dedupe SET final = ? WHERE final = '' AND entry_id = +? AND +workspace = +? AND +session = +?`,
-		final, entryID, w.lane.Workspace, w.lane.Session)
+UPDATE outbox_dedupe SET final = ?, ended_ms = ? WHERE final = '' AND entry_id = +? AND +workspace = +? AND +session = +?`,
+		final, toMS(at), entryID, w.lane.Workspace, w.lane.Session)
 	if err != nil {
 		return err
 	}
@@ -139,9 +142,9 @@ func (w *laneWriter) PutDedupe(record outbox.Dedupe) error {
 		return misuseError(fmt.Sprintf("the dedupe record %q is not of this lane", record.ClientMessageID))
 	}
 	_, err := w.tx.Exec(`
-INSERT OR REPLACE INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final)
-VALUES (?, ?, ?, ?, ?, ?, ?)`,
-		w.laneArgs(record.ClientMessageID, record.EntryID, record.Digest, toMS(record.AcceptedAt), record.Final)...)
+INSERT OR REPLACE INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final, ended_ms)
+VALUES (?, ?, ?, ?, ?, ?, ?, ?)`,
+		w.laneArgs(record.ClientMessageID, record.EntryID, record.Digest, toMS(record.AcceptedAt), record.Final, toNullMS(record.EndedAt))...)
 	return err
 }
 
@@ -154,11 +157,11 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	if record.HookDone {
 		e.Text, e.Model = "", nil
 	}
-	const columns = "workspace, session, id, seq, version, unknown, model, text, " +
-		"delivered_ms, hook_done, hook_until_ms, hook_runs, hook_owner, " + stateColumns
+	const columns = "workspace, session, id, seq, version, unknown, same_text_sent, model, text, " +
+		"delivered_ms, hook_done, hook_until_ms, hook_runs, hook_owner, hook_error, " + stateColumns
 	return insertRow(w.tx, "INSERT OR REPLACE INTO outbox_delivered", columns, deliveredRow{
 		entryRow: rowOf(e), Delivered: toMS(record.At),
-		HookDone: record.HookDone, HookUntil: toMS(record.HookUntil), HookRuns: record.HookRuns, HookOwner: record.HookOwner,
+		HookDone: record.HookDone, HookUntil: toMS(record.HookUntil), HookRuns: record.HookRuns, HookOwner: record.HookOwner, HookError: record.HookError,
 	})
 }
 

@@ -16,8 +16,8 @@ UPDATE outbox_entry AS e SET attempt_start_ms = delivered_ms
 FROM (SELECT workspace, session, max(delivered_ms) AS delivered_ms FROM outbox_delivered GROUP BY 1, 2) AS lanes
 WHERE e.workspace = lanes.workspace AND e.session = lanes.session AND ` + isPending + `
   AND NOT unknown AND delivered_ms > max(accepted_ms, attempt_start_ms)`
-	noteUnresolvedSends = `
-UPDATE outbox_entry AS e SET last_error = '` + outbox.SameTextNote + `' WHERE ` + isPending + ` AND EXISTS (
+	markSameTexts = `
+UPDATE outbox_entry AS e SET same_text_sent = 1 WHERE ` + isPending + ` AND EXISTS (
   SELECT 1 FROM outbox_entry AS sent WHERE sent.workspace = e.workspace AND sent.session = e.session AND sent.id <> e.id
     AND (sent.send_token <> '' OR sent.unknown AND sent.attempt_no > sent.failed_no) AND sent.text = e.text)`
 	doubtPending = "UPDATE outbox_entry SET unknown = 1, verify_attempts = 0 WHERE " + isPending
@@ -27,7 +27,7 @@ UPDATE outbox_entry AS e SET last_error = '` + outbox.SameTextNote + `' WHERE ` 
 // sent, verified or checked, and returns the number of newly parked workspaces. It also marks the outcome
 // of each pending entry as unknown, because the entry may have been sent since the backup was made.
 func ParkWorkspaces(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) {
-	for _, statement := range []string{skipRecordedDeliveries, noteUnresolvedSends, doubtPending} {
+	for _, statement := range []string{skipRecordedDeliveries, markSameTexts, doubtPending} {
 		if _, err := t.Exec(statement); err != nil {
 			return 0, err
 		}

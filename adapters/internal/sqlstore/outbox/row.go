@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"database/sql"
 	"encoding/json"
 	"strings"
 	"time"
@@ -17,6 +18,16 @@ import (
 func toMS(t time.Time) int64 { return t.UnixMilli() }
 
 func fromMS(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
+
+// toNullMS is toMS for a column in which NULL stands for the zero time.
+func toNullMS(t time.Time) sql.NullInt64 { return sql.NullInt64{Int64: toMS(t), Valid: !t.IsZero()} }
+
+func fromNullMS(ms sql.NullInt64) time.Time {
+	if !ms.Valid {
+		return time.Time{}
+	}
+	return fromMS(ms.Int64)
+}
 
 // entryRow is an entry as it is stored.
 type entryRow struct {
@@ -41,6 +52,10 @@ type entryRow struct {
 	ParkedError            string `db:"parked_error"`
 	ClientMessageID        string `db:"client_message_id"`
 	UserID                 string `db:"user_id"`
+
+	TurnWait     sql.NullInt64 `db:"turn_wait_ms"`
+	SameTextSent bool          `db:"same_text_sent"`
+	Receiver     string
 }
 
 // stateColumns are the small columns that Put copies unchanged from an entry. headColumns are the
@@ -48,8 +63,8 @@ type entryRow struct {
 const (
 	stateColumns = "status, send_token, attempts, attempt_no, failed_no, attempt_start_ms, verify_attempts, " +
 		"transient_fails, next_ms, accepted_ms, prior_since_ms, deliverer, peer_id, reason, last_error, " +
-		"parked_from, parked_error, client_message_id, user_id"
-	headColumns  = "seq, id, workspace, session, version, unknown <> 0 AS unknown, " + stateColumns
+		"parked_from, parked_error, client_message_id, user_id, turn_wait_ms, receiver"
+	headColumns  = "seq, id, workspace, session, version, unknown <> 0 AS unknown, same_text_sent <> 0 AS same_text_sent, " + stateColumns
 	entryColumns = headColumns + ", model, text"
 )
 
@@ -71,6 +86,7 @@ func rowOf(e outbox.Entry) entryRow {
 		VerifyAttempts: e.VerifyAttempts, TransientFails: e.TransientFails, Next: toMS(e.NextAttemptAt),
 		Accepted: toMS(e.AcceptedAt), PriorSince: toMS(e.PriorSince), PeerID: e.PeerID, LastError: e.LastError,
 		ParkedFrom: e.ParkedFrom, ParkedError: e.ParkedError, ClientMessageID: e.ClientMessageID, UserID: e.UserID,
+		TurnWait: toNullMS(e.TurnWaitSince), SameTextSent: e.SameTextSent, Receiver: e.Receiver,
 	}
 }
 
@@ -83,6 +99,7 @@ func (r entryRow) entry() outbox.Entry {
 		VerifyAttempts: r.VerifyAttempts, TransientFails: r.TransientFails, NextAttemptAt: fromMS(r.Next),
 		AcceptedAt: fromMS(r.Accepted), PriorSince: fromMS(r.PriorSince), PeerID: r.PeerID, LastError: r.LastError,
 		ParkedFrom: r.ParkedFrom, ParkedError: r.ParkedError, ClientMessageID: r.ClientMessageID, UserID: r.UserID,
+		TurnWaitSince: fromNullMS(r.TurnWait), SameTextSent: r.SameTextSent, Receiver: r.Receiver,
 	}
 	if r.Model != "" {
 		e.Model = json.RawMessage(r.Model)
@@ -98,14 +115,15 @@ type deliveredRow struct {
 	HookUntil int64  `db:"hook_until_ms"`
 	HookRuns  int    `db:"hook_runs"`
 	HookOwner string `db:"hook_owner"`
+	HookError string `db:"hook_error"`
 }
 
-const deliveredColumns = "delivered_ms, hook_done <> 0 AS hook_done, hook_until_ms, hook_runs, hook_owner, " + entryColumns
+const deliveredColumns = "delivered_ms, hook_done <> 0 AS hook_done, hook_until_ms, hook_runs, hook_owner, hook_error, " + entryColumns
 
 func (r deliveredRow) record() storage.DeliveredRecord {
 	return storage.DeliveredRecord{
 		Entry: r.entry(), At: fromMS(r.Delivered),
-		HookDone: r.HookDone, HookOwner: r.HookOwner, HookUntil: fromMS(r.HookUntil), HookRuns: r.HookRuns,
+		HookDone: r.HookDone, HookOwner: r.HookOwner, HookUntil: fromMS(r.HookUntil), HookRuns: r.HookRuns, HookError: r.HookError,
 	}
 }
 

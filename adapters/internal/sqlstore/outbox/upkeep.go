@@ -68,14 +68,15 @@ WHERE id = +? AND +hook_done = 0 AND (+hook_owner = +? OR +hook_owner = +? AND +
 }
 
 // SettleHook implements [storage.OutboxUpkeep].
-func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
-	set := "hook_until_ms = ?"
+func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time, failure string) error {
+	set := "hook_until_ms = ?, hook_error = ?"
 	if done {
-		set, again = "hook_until_ms = ?, hook_done = 1, model = '', text = ''", time.Time{}
+		set += ", hook_done = 1, model = '', text = ''"
+		again, failure = time.Time{}, ""
 	}
 	return s.changeIfExists(ctx, func(t sqltx.Tx) error {
 		_, err := t.Exec("UPDATE outbox_delivered SET hook_owner = '', "+set+" WHERE id = +? AND +hook_done = 0 AND +hook_owner = +?",
-			toMS(again), entryID, owner)
+			toMS(again), failure, entryID, owner)
 		return err
 	})
 }
@@ -95,8 +96,8 @@ func (o expiredRow) compare(other expiredRow) int {
 
 const (
 	selectOldDelivered = "SELECT delivered_ms AS at, id" + oldDelivered + " ORDER BY delivered_ms, id LIMIT ? + 0"
-	selectOldDedupe    = "SELECT accepted_ms AS at, workspace, session, client_message_id AS id" + oldDedupe + `
-ORDER BY accepted_ms, workspace, session, client_message_id LIMIT ? + 0`
+	selectOldDedupe    = "SELECT ended_ms AS at, workspace, session, client_message_id AS id" + oldDedupe + `
+ORDER BY ended_ms, workspace, session, client_message_id LIMIT ? + 0`
 )
 
 // Forget implements [storage.OutboxUpkeep].

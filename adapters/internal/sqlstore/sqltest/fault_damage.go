@@ -179,7 +179,10 @@ func uses(ctx context.Context, store *sqlstore.Store) map[string]func() error {
 			_, err := r.Entries(storage.EntryQuery{})
 			return err
 		}),
-		"hooks":   outboxView(ctx, store, func(r storage.OutboxReader) error { _, err := r.DueHooks(at(99), at(999), 9); return err }),
+		"hooks": outboxView(ctx, store, func(r storage.OutboxReader) error {
+			_, err := r.DueHooks(storage.WorkspaceFilter{}, at(99), at(999), 9)
+			return err
+		}),
 		"figures": outboxView(ctx, store, func(r storage.OutboxReader) error { _, err := r.Figures(); return err }),
 		"accept":  func() error { return lane(accept("ob_9"))(ctx, store) },
 		"publish": func() error { return publish(ctx, store) },

@@ -130,7 +130,7 @@ func depart(w storage.LaneWriter, id string) error {
 	if err != nil || !ok {
 		return first(err, errors.New("the entry is gone"))
 	}
-	return first(w.PutDelivered(storage.DeliveredRecord{Entry: e, At: at(2)}), w.Remove(id, outbox.StatusDelivered))
+	return first(w.PutDelivered(storage.DeliveredRecord{Entry: e, At: at(2)}), w.Remove(id, outbox.StatusDelivered, at(2)))
 }
 
 // change puts an entry that was read with its text.
@@ -151,7 +151,7 @@ func survey(ctx context.Context, s *sqlstore.Store) error {
 		entries, entriesErr := r.Entries(storage.EntryQuery{Workspace: "w", Limit: 9})
 		_, leasesErr := r.Leases()
 		_, holdErr := r.Holds()
-		hooks, hooksErr := r.DueHooks(at(99), at(999), 9)
+		hooks, hooksErr := r.DueHooks(storage.WorkspaceFilter{}, at(99), at(999), 9)
 		_, forgetErr := r.Forgettable(at(99))
 		figures, figuresErr := r.Figures()
 		err := first(dueErr, entriesErr, leasesErr, holdErr, hooksErr, forgetErr, figuresErr)
@@ -184,7 +184,7 @@ func pushing() []step {
 			return first(err, unless(ok, "no claim"))
 		}),
 		pushStep("settle a hook", func(ctx context.Context, s *sqlstore.Store) error {
-			return s.SettleHook(ctx, "ob_1", "worker", true, time.Time{})
+			return s.SettleHook(ctx, "ob_1", "worker", true, time.Time{}, "")
 		}),
 		pushStep("release", func(ctx context.Context, s *sqlstore.Store) error { return s.Release(ctx, "w") }),
 		pushStep("count", func(ctx context.Context, s *sqlstore.Store) error {

@@ -79,7 +79,7 @@ func (w laneWriter) Put(entry outbox.Entry) error {
 	return nil
 }
 
-func (w laneWriter) Remove(entryID, final string) error {
+func (w laneWriter) Remove(entryID, final string, at time.Time) error {
 	entries := w.entries.Rows[w.lane]
 	i := indexOf(entries, entryID)
 	if i < 0 {
@@ -92,7 +92,7 @@ func (w laneWriter) Remove(entryID, final string) error {
 	}
 	for key, record := range w.dedupes.Rows {
 		if key.Lane == w.lane && record.EntryID == entryID {
-			record.Final = final
+			record.Final, record.EndedAt = final, storedTime(at)
 			w.dedupes.Put(key, record)
 		}
 	}
@@ -103,7 +103,7 @@ func (w laneWriter) PutDedupe(record outbox.Dedupe) error {
 	if record.Lane != w.lane || record.ClientMessageID == "" {
 		return misuse("dedupe record %q of another lane", record.ClientMessageID)
 	}
-	record.AcceptedAt = storedTime(record.AcceptedAt)
+	record.AcceptedAt, record.EndedAt = storedTime(record.AcceptedAt), storedTime(record.EndedAt)
 	w.dedupes.Put(dedupeKey{w.lane, record.ClientMessageID}, record)
 	return nil
 }

@@ -123,9 +123,10 @@ func (r reader) Holds() ([]storage.WorkspaceHold, error) {
 	return holds, nil
 }
 
-func (r reader) DueHooks(now, beyond time.Time, limit int) ([]storage.DeliveredRecord, error) {
+func (r reader) DueHooks(workspaces storage.WorkspaceFilter, now, beyond time.Time, limit int) ([]storage.DeliveredRecord, error) {
 	due := r.delivered.Pick(func(d storage.DeliveredRecord) bool {
-		return !d.HookDone && (!d.HookUntil.After(now) || d.HookUntil.After(beyond))
+		isDue := !d.HookDone && (!d.HookUntil.After(now) || d.HookUntil.After(beyond))
+		return isDue && workspaces.Selects(d.Entry.WorkspaceID)
 	}, byDeliveryTime)
 	due = due[:min(limit, len(due))]
 	for i := range due {
@@ -166,7 +167,7 @@ func recordExpired(record storage.DeliveredRecord, before time.Time) bool {
 }
 
 func dedupeExpired(record outbox.Dedupe, before time.Time) bool {
-	return record.Final != "" && record.AcceptedAt.Before(before)
+	return record.Final != "" && record.EndedAt.Before(before)
 }
 
 func byDeliveryTime(a, b storage.DeliveredRecord) int {

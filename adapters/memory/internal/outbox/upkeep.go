@@ -53,15 +53,16 @@ func (s Store) ClaimHook(
 }
 
 // SettleHook implements [storage.OutboxUpkeep].
-func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
+func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time, failure string) error {
 	return s.db.Update(ctx, func(state *State) error {
 		record, ok := state.delivered.Get(entryID)
 		if !ok || record.HookDone || record.HookOwner != owner {
 			return nil
 		}
 		record.HookDone, record.HookOwner, record.HookUntil = done, "", time.Time{}
+		record.HookError = ""
 		if !done {
-			record.HookUntil = storedTime(again)
+			record.HookUntil, record.HookError = storedTime(again), failure
 		}
 		state.delivered.Put(entryID, storedRecord(record))
 		return nil
@@ -86,7 +87,7 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 		}
 		for m, record := range state.dedupes.Rows {
 			if dedupeExpired(record, before) {
-				rows = append(rows, expiredRow{record.AcceptedAt, record.EntryID, m})
+				rows = append(rows, expiredRow{record.EndedAt, record.EntryID, m})
 			}
 		}
 

@@ -1,14 +1,12 @@
 package outbox
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -80,7 +78,7 @@ func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yiel
 
 // dueSQL returns the query for a page of dueRow. It reads three ranges of since_ms: up to now ($1), up to
 // beyond ($2), and the rest. The second holds all entries that wait for a retry. Of that range only those are
-// due that were accepted before the clock went back, and an optional index finds them (OUT-3.5).
+// due that were accepted before the clock went back, and the index outbox_entry_ready finds them (OUT-3.5).
 //
 // OFFSET 0 keeps each subquery a lookup in an index, so that a range is read only until the page is full.
 func (r reader) dueSQL() string {
@@ -103,23 +101,4 @@ func (r reader) dueSQL() string {
 	return inRange("since_ms", "(since_ms, seq) > ($5, $6) AND since_ms <= $1") +
 		" UNION ALL " + inRange("accepted_ms", "since_ms = accepted_ms AND (accepted_ms, seq) > ($7, $8) AND accepted_ms <= $2") +
 		" UNION ALL " + inRange("since_ms", "since_ms IS NOT NULL AND (since_ms, seq) > ($9, $10)") + " ORDER BY 1, 2 LIMIT $3"
-}
-
-// addIndexes implements [storage.OutboxShortcuts]. It does nothing if the role does not own the table, or if writers
-// would have to wait long behind its lock.
-func (s Store) addIndexes(ctx context.Context) error {
-	create := `DO $create$ BEGIN
-  SET LOCAL lock_timeout = 200;` + unversioned.CreateReadyIndex() + `
-EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
-END $create$`
-	p := db.Purpose{
-		Op: "write to", Writes: true, Keeps: skipWithoutSchema, Lock: "outbox indexes",
-		Facts: "SELECT 1 WHERE to_regclass('" + unversioned.ReadyIndex + "') IS NULL",
-	}
-	return s.db.Update(ctx, p, func(t *db.Tx) error {
-		if missing := len(t.Facts()) > 0; missing {
-			return t.Later(create)
-		}
-		return nil
-	})
 }

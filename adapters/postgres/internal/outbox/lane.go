@@ -109,8 +109,8 @@ func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bo
 		return outbox.Dedupe{}, false, nil
 	}
 	record = outbox.Dedupe{Lane: w.lane, ClientMessageID: clientMessageID}
-	ok, err = w.tx.Row([]any{&record.EntryID, &record.Digest, millisColumn{&record.AcceptedAt}, &record.Final}, `
-SELECT entry_id, digest, accepted_ms, final FROM outbox_dedupe
+	ok, err = w.tx.Row([]any{&record.EntryID, &record.Digest, millisColumn{&record.AcceptedAt}, &record.Final, nullMillisColumn{&record.EndedAt}}, `
+SELECT entry_id, digest, accepted_ms, final, ended_ms FROM outbox_dedupe
 WHERE workspace = $1 AND session = $2 AND client_message_id = $3`, w.lane.Workspace, w.lane.Session, clientMessageID)
 	if err != nil || !ok {
 		return outbox.Dedupe{}, false, err
@@ -158,10 +158,10 @@ func (w *laneWriter) Put(e outbox.Entry) error {
 }
 
 // Remove implements [storage.LaneWriter]. IS TRUE keeps the server from reading all of the session's ids by the primary key.
-func (w *laneWriter) Remove(entryID, final string) error {
+func (w *laneWriter) Remove(entryID, final string, at time.Time) error {
 	w.entryCount--
-	err := w.write("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND (workspace = $2 AND session = $3) IS TRUE",
-		entryID, w.lane.Workspace, w.lane.Session, final)
+	err := w.write("UPDATE outbox_dedupe SET final = $4, ended_ms = $5 WHERE final = '' AND entry_id = $1 AND (workspace = $2 AND session = $3) IS TRUE",
+		entryID, w.lane.Workspace, w.lane.Session, final, toMS(at))
 	if err != nil {
 		return err
 	}
@@ -174,10 +174,10 @@ func (w *laneWriter) PutDedupe(d outbox.Dedupe) error {
 		return misuseError("the dedupe record %q is not of this lane", d.ClientMessageID)
 	}
 	return w.write(`
-INSERT INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final) VALUES ($1, $2, $3, $4, $5, $6, $7)
+INSERT INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final, ended_ms) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
 ON CONFLICT (workspace, session, client_message_id) DO UPDATE SET entry_id = excluded.entry_id, digest = excluded.digest,
-  accepted_ms = excluded.accepted_ms, final = excluded.final`,
-		w.lane.Workspace, w.lane.Session, d.ClientMessageID, d.EntryID, d.Digest, toMS(d.AcceptedAt), d.Final)
+  accepted_ms = excluded.accepted_ms, final = excluded.final, ended_ms = excluded.ended_ms`,
+		w.lane.Workspace, w.lane.Session, d.ClientMessageID, d.EntryID, d.Digest, toMS(d.AcceptedAt), d.Final, nullMillisColumn{&d.EndedAt})
 }
 
 // PutDelivered implements [storage.LaneWriter].
@@ -190,13 +190,13 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 		e.Text, e.Model = "", nil
 	}
 	values := append(stateFields(&e), e.Seq, e.Version, []byte(e.Text), []byte(e.Model),
-		toMS(record.At), record.HookDone, record.HookOwner, toMS(record.HookUntil), record.HookRuns)
+		toMS(record.At), record.HookDone, record.HookOwner, toMS(record.HookUntil), record.HookRuns, record.HookError)
 	return w.write("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
 }
 
 // SettleHook implements [storage.SharedLaneWriter].
-func (w *laneWriter) SettleHook(entryID, owner string, done bool, again time.Time) error {
-	query, args := settleHookSQL(entryID, owner, done, again)
+func (w *laneWriter) SettleHook(entryID, owner string, done bool, again time.Time, failure string) error {
+	query, args := settleHookSQL(entryID, owner, done, again, failure)
 	return w.write(query, args...)
 }
 

@@ -32,11 +32,31 @@ func (i millisColumn) Scan(ms any) error {
 // Value implements [driver.Valuer].
 func (i millisColumn) Value() (driver.Value, error) { return toMS(*i.Time), nil }
 
+// nullMillisColumn is millisColumn for a column in which NULL stands for the zero time.
+type nullMillisColumn struct{ *time.Time }
+
+// Scan implements [sql.Scanner].
+func (i nullMillisColumn) Scan(ms any) error {
+	if ms == nil {
+		*i.Time = time.Time{}
+		return nil
+	}
+	return millisColumn(i).Scan(ms)
+}
+
+// Value implements [driver.Valuer].
+func (i nullMillisColumn) Value() (driver.Value, error) {
+	if i.IsZero() {
+		return nil, nil
+	}
+	return toMS(*i.Time), nil
+}
+
 // stateColumns are the columns of an entry, except for seq, version and since_ms, and the large
 // columns prompt and model.
 const stateColumns = `id, workspace, session, client_message_id, user_id, accepted_ms, status, reason, last_error, unknown,
   attempts, attempt_no, failed_no, last_attempt_ms, verify_attempts, transient_fails, next_attempt_ms, prior_since_ms,
-  deliverer, peer_id, parked_from, parked_error, send_token`
+  deliverer, peer_id, parked_from, parked_error, send_token, turn_wait_ms, same_text_sent, receiver`
 
 // stateFields returns pointers to the fields of e for stateColumns. They serve both as scan
 // destinations and as arguments.
@@ -44,7 +64,7 @@ func stateFields(e *outbox.Entry) []any {
 	return []any{
 		&e.ID, &e.WorkspaceID, &e.SessionID, &e.ClientMessageID, &e.UserID, millisColumn{&e.AcceptedAt}, &e.Status, &e.Reason, &e.LastError, &e.Unknown,
 		&e.Attempts, &e.AttemptNo, &e.FailedNo, millisColumn{&e.LastAttemptAt}, &e.VerifyAttempts, &e.TransientFails, millisColumn{&e.NextAttemptAt}, millisColumn{&e.PriorSince},
-		&e.Deliverer, &e.PeerID, &e.ParkedFrom, &e.ParkedError, &e.SendToken,
+		&e.Deliverer, &e.PeerID, &e.ParkedFrom, &e.ParkedError, &e.SendToken, nullMillisColumn{&e.TurnWaitSince}, &e.SameTextSent, &e.Receiver,
 	}
 }
 
@@ -101,7 +121,7 @@ func leaseFrom(r db.Row) storage.LaneLease {
 	}}
 }
 
-const deliveredColumns = entryColumns + ", delivered_ms, hook_done, hook_owner, hook_until_ms, hook_runs"
+const deliveredColumns = entryColumns + ", delivered_ms, hook_done, hook_owner, hook_until_ms, hook_runs, hook_error"
 
 // deliveredRow is a delivered record as it is stored.
 type deliveredRow struct {
@@ -110,7 +130,7 @@ type deliveredRow struct {
 }
 
 func deliveredDest(r *deliveredRow) []any {
-	return append(entryDest(&r.entryRow), millisColumn{&r.At}, &r.HookDone, &r.HookOwner, millisColumn{&r.HookUntil}, &r.HookRuns)
+	return append(entryDest(&r.entryRow), millisColumn{&r.At}, &r.HookDone, &r.HookOwner, millisColumn{&r.HookUntil}, &r.HookRuns, &r.HookError)
 }
 
 func (r deliveredRow) record() storage.DeliveredRecord {

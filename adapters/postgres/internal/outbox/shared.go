@@ -109,13 +109,13 @@ func prefetch(changes []*storage.LaneChange, ahead []prefetched) []db.Question {
 	dest, keep := append(entryDest(&entry), &i), func() { ahead[i].entries = append(ahead[i].entries, entry) }
 	if withEntry != nil {
 		questions = append(questions, db.Question{Dest: dest, Next: keep, SQL: "SELECT " + entryColumns + ", i" + fromChanges(withEntry) +
-			", LATERAL (SELECT * FROM outbox_entry WHERE id = wanted OFFSET 0) AS e WHERE " + inLane})
+			", LATERAL (SELECT " + entryColumns + " FROM outbox_entry WHERE id = wanted OFFSET 0) AS e WHERE " + inLane})
 	}
 	if withHeads != nil {
 		likely := fmt.Sprint("n = 1 AND octet_length(prompt) <= ", maxPrefetchedPrompt)
 		questions = append(questions, db.Question{Dest: dest, Next: keep, SQL: "SELECT " + stateColumns + ", seq, version, CASE WHEN " + likely +
 			" THEN prompt END, CASE WHEN " + likely + " THEN model END, i" + fromChanges(withHeads) +
-			", LATERAL (SELECT *, row_number() OVER (ORDER BY seq) AS n FROM outbox_entry WHERE " + inLane + ") AS e" +
+			", LATERAL (SELECT " + entryColumns + ", row_number() OVER (ORDER BY seq) AS n FROM outbox_entry WHERE " + inLane + ") AS e" +
 			" WHERE NOT EXISTS (SELECT FROM outbox_lease WHERE " + inLane + " OFFSET 0) ORDER BY seq"})
 	}
 	return questions
@@ -137,8 +137,8 @@ func factsQuestion(rows []string, ahead []prefetched) db.Question {
 	}
 	sql := "SELECT i, " + leaseColumns + ", h.reason, h.since_ms, (SELECT count(*) FROM outbox_entry WHERE " + inLane + `),
   EXISTS (SELECT FROM outbox_dedupe WHERE ` + inLane + " AND client_message_id = wanted OFFSET 0)::int" + fromChanges(rows) + `
-LEFT JOIN LATERAL (SELECT * FROM outbox_lease WHERE ` + inLane + ` OFFSET 0) AS l ON true
-LEFT JOIN LATERAL (SELECT * FROM outbox_hold WHERE workspace = w OFFSET 0) AS h ON true`
+LEFT JOIN LATERAL (SELECT ` + leaseColumns + ` FROM outbox_lease AS l WHERE ` + inLane + ` OFFSET 0) AS l ON true
+LEFT JOIN LATERAL (SELECT reason, since_ms FROM outbox_hold WHERE workspace = w OFFSET 0) AS h ON true`
 	return db.Question{SQL: sql, Dest: dest, Next: func() {
 		ahead[i].facts = append(db.Row{}, facts...)
 		if leased := facts[0] != nil; leased {

@@ -49,37 +49,25 @@ RETURNING `+deliveredColumns, seen.Entry.ID, owner, toMS(until), seen.HookOwner,
 }
 
 // SettleHook implements [storage.OutboxUpkeep].
-func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
-	query, args := settleHookSQL(entryID, owner, done, again)
+func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time, failure string) error {
+	query, args := settleHookSQL(entryID, owner, done, again, failure)
 	return s.update(ctx, skipWithoutSchema, func(t *db.Tx) error { return t.Later(query, args...) })
 }
 
-func settleHookSQL(entryID, owner string, done bool, again time.Time) (query string, args []any) {
-	set := "hook_until_ms = $3"
+func settleHookSQL(entryID, owner string, done bool, again time.Time, failure string) (query string, args []any) {
+	set := "hook_until_ms = $3, hook_error = $4"
 	if done {
-		set, again = "hook_until_ms = $3, hook_done = true, prompt = '', model = NULL", time.Time{}
+		set += ", hook_done = true, prompt = '', model = NULL"
+		again, failure = time.Time{}, ""
 	}
-	return "UPDATE outbox_delivered SET hook_owner = '', " + set + " WHERE id = $1 AND NOT hook_done AND hook_owner = $2", []any{entryID, owner, toMS(again)}
-}
-
-// DueHooks implements [storage.OutboxReader].
-func (r reader) DueHooks(now, beyond time.Time, limit int) (records []storage.DeliveredRecord, err error) {
-	rows, err := db.Collect(r.tx, deliveredDest, "SELECT "+deliveredColumns+` FROM outbox_delivered
-WHERE NOT hook_done AND (hook_until_ms <= $1 OR hook_until_ms > $2) ORDER BY delivered_ms, id LIMIT $3`, toMS(now), toMS(beyond), limit)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, row := range rows {
-		records = append(records, row.record())
-	}
-	return records, nil
+	query = "UPDATE outbox_delivered SET hook_owner = '', " + set + " WHERE id = $1 AND NOT hook_done AND hook_owner = $2"
+	return query, []any{entryID, owner, toMS(again), failure}
 }
 
 // These clauses select the rows that Forget may delete.
 const (
 	oldDelivered = "FROM outbox_delivered WHERE hook_done AND delivered_ms < $1"
-	oldDedupe    = "FROM outbox_dedupe WHERE final <> '' AND accepted_ms < $1"
+	oldDedupe    = "FROM outbox_dedupe WHERE final <> '' AND ended_ms < $1"
 )
 
 // ceilMS returns t in Unix milliseconds, rounded up.
@@ -100,7 +88,7 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 WITH old AS (
   SELECT * FROM (SELECT delivered_ms AS at, '' AS workspace, '' AS session, id, ctid AS address `+oldDelivered+` ORDER BY delivered_ms, id LIMIT $2 FOR UPDATE SKIP LOCKED) AS r
   UNION ALL
-  SELECT * FROM (SELECT accepted_ms, workspace, session, client_message_id, ctid `+oldDedupe+` ORDER BY accepted_ms LIMIT $2 FOR UPDATE SKIP LOCKED) AS d
+  SELECT * FROM (SELECT ended_ms, workspace, session, client_message_id, ctid `+oldDedupe+` ORDER BY ended_ms LIMIT $2 FOR UPDATE SKIP LOCKED) AS d
   ORDER BY 1, 2, 3, 4 LIMIT $2),
 r AS (DELETE FROM outbox_delivered WHERE ctid = ANY(ARRAY(SELECT address FROM old WHERE workspace = '')) RETURNING 1),
 d AS (DELETE FROM outbox_dedupe WHERE ctid = ANY(ARRAY(SELECT address FROM old WHERE workspace <> '')) RETURNING 1)

@@ -27,7 +27,10 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 	case Delivered, Sending:
 		return ""
 	}
-	return cmp.Or(plainError(e.LastError), outbox.WithoutTurnMark(e).Reason)
+	if outbox.HasTurnMark(e) { // its Reason is only that it waits, which is not why it is in this state
+		return plainError(e.LastError)
+	}
+	return cmp.Or(plainError(e.LastError), e.Reason)
 }
 
 // plainError removes the line breaks and colors of a program's output, which LastError holds as escapes.

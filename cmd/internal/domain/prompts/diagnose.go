@@ -85,8 +85,8 @@ func (d Diagnosis) Trouble() State {
 // NeedsUser reports whether the trouble belongs under the heading "Needs you".
 func (d Diagnosis) NeedsUser() bool { return d.Urgency >= Notable }
 
-// Diagnose judges a prompt. The survey should have seen the prompts of its session, and for a parked
-// prompt those of its whole workspace.
+// Diagnose judges a prompt, as [outbox.Entry.WithNotes] returns it. The survey should have seen the prompts of its
+// session, and for a parked prompt those of its whole workspace.
 func (s *Survey) Diagnose(e outbox.Entry) Diagnosis {
 	state, urgency := s.judge(e)
 	return Diagnosis{State: state, Urgency: urgency, Cause: s.causeOf(e, state), Steps: s.stepsFor(e, state)}

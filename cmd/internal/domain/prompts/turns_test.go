@@ -8,9 +8,13 @@ import (
 
 // Rules: OUT-23.3, OUT-23.7
 func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
-	marked := func(seconds int) change { return func(c *scene) { c.e = outbox.MarkBusy(c.e, ago(seconds)) } }
-	waited := func(seconds int) change { return func(c *scene) { c.e = outbox.MarkBusySince(c.e, ago(seconds), now) } }
-	waiting := outbox.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
+	marked := func(seconds int) change {
+		return func(c *scene) { c.e = outbox.MarkBusy(c.e, ago(seconds)).WithNotes() }
+	}
+	waited := func(seconds int) change {
+		return func(c *scene) { c.e = outbox.MarkBusy(outbox.MarkBusy(c.e, ago(seconds)), now).WithNotes() }
+	}
+	waiting := outbox.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now).WithNotes()
 	for name, want := range map[string]struct {
 		changes  []change
 		state    State
