@@ -39,8 +39,8 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 	}
 }
 
-// completeFromInbox returns a completion function that offers names from the database. It does not
-// create a database.
+// completeFromInbox returns a completion function that offers names from the database. It neither
+// creates nor migrates a database.
 func (env *Env) completeFromInbox(names func(service.Directory) []string) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var all service.Directory

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/config"
 	"github.com/tundish-go/tundish/cmd/internal/lib/searchpath"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/lib/migration"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
@@ -30,6 +31,10 @@ type Env struct {
 	// if a host waits for the command to exit, because a checkpoint can outlast the host's timeout
 	// (decision 3).
 	KeepLog bool
+
+	// Migration limits this process's migration of a file from an earlier release. Like KeepLog, it affects only
+	// databases that are opened after it is set. Its zero value migrates any file.
+	Migration migration.Policy
 
 	// BeforeInboxWarning, if set, is called with each warning of an inbox before that is printed.
 	BeforeInboxWarning func(line string)

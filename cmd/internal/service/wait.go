@@ -101,7 +101,7 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 		return app.Rest, nil
 	case w.options.Mode == Waker && code == domain.Full:
 		return retryAfterFullDisk(ctx)
-	case w.options.Mode == Waker && (isTemporary || hasLostHeader):
+	case w.options.Mode == Waker && (isTemporary || hasLostHeader || errors.Is(err, storage.ErrNotPrepared)):
 		return app.Rest, nil
 	case w.isServerOutage(err) && (w.options.Mode == Waker || w.hasConnected.Load()):
 		if !w.outageNoted {

@@ -34,6 +34,9 @@ type PullHook struct {
 func (r *Registry) Deliver(ctx context.Context, in *app.Internal, hook PullHook) (app.Pulled, error) {
 	call := &hookCall{PullHook: hook, registry: r, inbox: in}
 	err := call.run(ctx)
+	if AwaitsMigration(err) {
+		err = call.postponeMail(ctx, err)
+	}
 	return call.pulled, err
 }
 
@@ -217,9 +220,10 @@ func (c *hookCall) tendBackground(ctx context.Context) {
 	c.warn(c.registry.tendInHook(ctx, &c.Hook, c.session, c.Event.Continues))
 }
 
-// warn shows and records an error after which the hook goes on. It does nothing for nil.
+// warn shows and records an error after which the hook goes on. It does nothing for nil, nor for an error
+// that is left to postponeMail.
 func (c *hookCall) warn(err error) {
-	if err != nil {
+	if err != nil && !AwaitsMigration(err) {
 		c.Note("%v", err)
 		c.registry.Records.RecordEvent(errorEvent(c.session.Name, "hook", err))
 	}

@@ -74,7 +74,7 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	}
 
 	companions := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part)$`)
-	copies := regexp.MustCompile(`^(\.db)?\.(before-restore|damaged|old-0)`)
+	copies := regexp.MustCompile(`^(\.db)?\.(before-restore|damaged|old-)`)
 	for _, entry := range entries {
 		name := entry.Name()
 		afterName, sameName := strings.CutPrefix(name, database)

@@ -17,6 +17,7 @@ func driver() cli.Driver {
 		Open: func(ctx context.Context, path string, options cli.FileOptions) (cli.Store, error) {
 			return sqlite.Open(ctx, path, sqlite.Options{
 				Expressions: options.Expressions, HandleWarning: options.Warn, KeepLog: options.KeepLog, ContainerOnly: options.ContainerOnly,
+				Migration: options.Migration,
 			})
 		},
 	}

@@ -19,7 +19,7 @@ func Backup(env *cli.Env) *cobra.Command {
 		Short: "Copy the whole database to a file",
 		Long: `Copy the whole database, inbox and outbox, to a file for "tundish restore". The
 database can stay in use. The copy is itself a database, readable only by its
-owner.
+owner. Unlike other commands, backup never upgrades an earlier release's file.
 
 FILE appears only once the copy is complete and on disk, so an interrupted
 backup leaves nothing behind. Replacing an existing file requires --force.

@@ -20,7 +20,8 @@ func Check(env *cli.Env) *cobra.Command {
 		Use:   "check",
 		Short: "Check the configuration, the rules and the database",
 		Long: `Check the configuration, the stored rules and their expressions, and the
-database. Prints ok, or lists the problems on standard error and exits 1.
+database. Prints ok, or lists the problems on standard error and exits 1. Like
+most commands, it first upgrades an SQLite file from an earlier release.
 
 Warnings also go to standard error, but do not affect the exit code. They cover
 a duration without a unit, a missing database, and loose permissions, except on

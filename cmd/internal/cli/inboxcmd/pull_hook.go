@@ -102,6 +102,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if !limit.isSet {
 		limit = defaultHookLimit(env)
 	}
+	env.Migration = limit.migrationPolicy(env.Begun)
 	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Launch: env.Launch(env.Notifications), Waits: waitsIn(env)}
 	hook.Launch.WaiterArgs = func() []string { return env.WaiterArgs(h, f.plugin) }
 	defer func() { recordFailure(env, &hook, "hook", err) }()
@@ -117,7 +118,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		// This hook does not set env.KeepLog: no mail is lost if the host kills it during a checkpoint.
-		return env.WithInbox(cmd.Context(), func(in *app.Internal) error { return env.Sessions().End(ctx, in, &hook) })
+		return ignoreMigration(env.WithInbox(cmd.Context(), func(in *app.Internal) error { return env.Sessions().End(ctx, in, &hook) }))
 	}
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
@@ -156,7 +157,7 @@ func skipPull(ctx context.Context, env *cli.Env, hook *session.Hook, limit timeL
 		defer cancel()
 		env.KeepLog = true
 		hook.Inbox = env.WithInbox
-		return env.Sessions().RecordSubagentWork(ctx, hook)
+		return ignoreMigration(env.Sessions().RecordSubagentWork(ctx, hook))
 	}
 	if why == "" {
 		return nil
@@ -167,6 +168,15 @@ func skipPull(ctx context.Context, env *cli.Env, hook *session.Hook, limit timeL
 	}
 	env.Note("nothing was pulled: %s", why)
 	return nil
+}
+
+// ignoreMigration returns err, unless it says that the database awaits its migration. Only the hooks that deliver mail
+// deal with that (HOOK-10).
+func ignoreMigration(err error) error {
+	if session.AwaitsMigration(err) {
+		return nil
+	}
+	return err
 }
 
 func mayBeginTurnOrSession(h host.Host, event host.Event, in host.Input) bool {

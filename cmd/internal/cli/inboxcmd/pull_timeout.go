@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/migration"
 )
 
 // timeoutVariable is the environment variable in which the hook runner gaff passes its time limit,
@@ -68,6 +70,15 @@ func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.C
 		return ctx, func() {}
 	}
 	return context.WithDeadlineCause(ctx, begun.Add(l.usable()), l.cause())
+}
+
+// migrationPolicy limits the migration of an earlier release's file to what fits into the limit (HOOK-10.1). A third of
+// the time is left for the pull, or for starting the migration in the background.
+func (l timeLimit) migrationPolicy(begun time.Time) migration.Policy {
+	if !l.isSet {
+		return migration.Policy{}
+	}
+	return migration.Policy{MaxBytes: rules.MaxMigrationBytes(l.usable()), Deadline: begun.Add(l.usable() / 3 * 2)}
 }
 
 // checkExpired returns an error if a limit is set and l.usable() has passed since begun.

@@ -3,7 +3,6 @@ package records
 import (
 	"context"
 	"encoding/json"
-	"os"
 	"slices"
 	"time"
 
@@ -52,19 +51,6 @@ func (r *Store) saveClosedPushes(pushes session.ClosedPushes) error {
 
 // ClaimLook reports whether the caller may poll the closed pushes now. It says yes at most once in an
 // interval, however many processes ask.
-func (r *Store) ClaimLook(ctx context.Context, interval time.Duration) (claimed bool) {
-	isDue := func() bool {
-		info, err := os.Stat(r.file(lookedFile))
-		return err != nil || time.Since(info.ModTime()).Abs() >= interval
-	}
-	if !isDue() {
-		return false
-	}
-	err := r.WithLock(ctx, func(context.Context) error {
-		if claimed = isDue(); !claimed {
-			return nil
-		}
-		return r.replace(r.file(lookedFile), []byte(time.Now().UTC().Format(time.RFC3339Nano)))
-	})
-	return claimed && err == nil
+func (r *Store) ClaimLook(ctx context.Context, interval time.Duration) bool {
+	return r.claimOncePer(ctx, lookedFile, interval)
 }

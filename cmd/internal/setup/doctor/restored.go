@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/address"
@@ -25,6 +26,9 @@ func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store
 	}
 
 	held, err := restorable.AfterRestore(ctx, outbox.Hold{Reason: "restored from a backup", Since: d.deps.Now()})
+	if session.AwaitsMigration(err) {
+		d.bad("restored", "the backup is from an earlier release, so nothing was changed yet", "after the upgrade below, run "+d.commandLine("doctor", "--restored")+" again")
+	}
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
@@ -94,6 +95,9 @@ func (d *diagnosis) addStoreError(err error) {
 		about = "schema"
 	case domain.Busy:
 		about = "locks"
+	}
+	if session.AwaitsMigration(err) {
+		about = "schema"
 	}
 	d.bad(about, d.deps.Sandboxed(err).Error(), "")
 }
