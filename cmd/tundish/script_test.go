@@ -81,6 +81,10 @@ func runScripts(t *testing.T, b build, files []string) {
 	if err := os.WriteFile(lingers, []byte(linger), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	released, err := filepath.Abs("testdata/released")
+	if err != nil {
+		t.Fatal(err)
+	}
 	sources := map[string]string{} // by the script's name
 	for _, file := range files {
 		sources[scriptName(file)] = file
@@ -95,6 +99,7 @@ func runScripts(t *testing.T, b build, files []string) {
 			env.Setenv("PATH", bin+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("HOME", filepath.Join(env.WorkDir, ".home")) // only root can write to the default
 			env.Setenv("DRIVER", b.driver)
+			env.Setenv("RELEASED", released)
 			env.Setenv("TURNS_FILE", filepath.Join(bin, "turns"))
 			env.Vars = append(append(env.Vars, isolated.HiddenConfiguration()), b.env...)
 			if mentions(sources[strings.TrimPrefix(filepath.Base(env.WorkDir), "script-")], "--hook") {

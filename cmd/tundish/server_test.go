@@ -76,6 +76,7 @@ func aboutFiles() map[string]string {
 		"check-and-config-location": file, "config": file, "database": file, "doctor": file, "doctor-file-system": file, "export": file,
 		"database-mounted": file, "deleted-log": file, "hook-full-disk": file, "misspelled-database": file, "paths-through-links": file,
 		"outbox-short-id": file, "outbox-unreadable": file, "read": file, "rule-broken-rules": file, "rule-damage": file, "rule-network-files": file,
+		"migrate-commands": file, "migrate-hooks": file, "migrate-live-send": file, "migrate-mounted": file, "migrate-terminal": file,
 		"backup": backup, "delete": backup, "restore": backup, "restore-damaged": backup, "restore-outbox": backup, "vacuum": backup, "wait": backup,
 		"hook-project": quotes, "init": quotes, "init-wake": quotes, "recipes": quotes, "send": quotes,
 		"plugin": quotes, "sessions": program, "shown-flags": quotes, "subscribe-again": quotes, "recipes-here": width, "status-people": width,

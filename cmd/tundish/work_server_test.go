@@ -26,7 +26,7 @@ func TestRunnerStoresItsNotesInOptimisticTurns(t *testing.T) {
 		t.Errorf("the notes are\n%s", notes)
 	}
 
-	const mostAreOptimistic = "SELECT (COALESCE(sum(calls), 0) > $1::int / 2)::text FROM pg_stat_user_functions WHERE funcname LIKE 'take_turn%'"
+	const mostAreOptimistic = "SELECT (COALESCE(sum(calls), 0) > $1::int / 2)::text FROM pg_stat_user_functions WHERE funcname = 'tundish_take_turn'"
 	for end := time.Now().Add(30 * time.Second); server.Query(t, mostAreOptimistic, jobs) != "true"; time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(end) { // the server publishes its statistics with a delay
 			t.Fatal("most turns were usual ones")
