@@ -108,7 +108,7 @@ func (p *exportParser) canonicalPayload(queue string, payload []byte) ([]byte, e
 	return canonical, nil
 }
 
-// checkClaims validates the acks, leases and shown marks of an item, and sets the fields that an export lacks.
+// checkClaims validates the acks, leases and shown marks of an item, and sets their item ids.
 func (p *exportParser) checkClaims(line itemLine) error {
 	claimed := map[string]bool{} // subscriptions that have an ack or a lease
 	for i, a := range line.Acks {
@@ -227,7 +227,7 @@ func (p *exportParser) parseLimit(text []byte) error {
 	return p.sink.limit(line.QueueLimit)
 }
 
-// checkFailures validates and cleans the failures of an item, and sets their item ids.
+// checkFailures validates and cleans the failures of an item, and sets the fields that an export lacks.
 func (p *exportParser) checkFailures(line itemLine) error {
 	for i, f := range line.Failures {
 		at := slices.IndexFunc(line.Leases, func(l inbox.Lease) bool { return l.Subscription == f.Subscription })

@@ -15,8 +15,11 @@ const UnquotedAppPrefix = "watch/unquoted/"
 // trustFindings reports the apps that the user meant to trust. A sandboxed command could forge such a
 // state, so an app is reported only while the user's own list has its name (WATCH-8.7, WATCH-11).
 func (b *Builds) trustFindings(ctx context.Context) (findings []Finding, err error) {
-	// The findings that precede a damaged state are shown along with the error.
 	states, err := b.Inbox.States(ctx, UnquotedAppPrefix)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, state := range states {
 		login := strings.TrimPrefix(state.Name, UnquotedAppPrefix)
 		if quote.LacksAppSuffix(b.Trust(), login) {
@@ -27,5 +30,5 @@ func (b *Builds) trustFindings(ctx context.Context) (findings []Finding, err err
 			})
 		}
 	}
-	return findings, err
+	return findings, nil
 }

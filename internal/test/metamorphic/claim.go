@@ -15,7 +15,7 @@ func (d *doing) claim(ctx context.Context) (any, error) {
 	}
 	switch d.op.Kind {
 	case Nack:
-		return in.Nack(ctx, app.Nack{Items: items, Subscriber: a.Subscriber, Subscription: a.Subscription, Delay: d.op.Seconds})
+		return in.Nack(ctx, app.Nack{Items: items, Subscriber: a.Subscriber, Subscription: a.Subscription, Delay: d.op.Seconds, Reason: "it failed"})
 	case Extend:
 		return in.Extend(ctx, app.Extend{Items: items, Subscriber: a.Subscriber, Subscription: a.Subscription, Lease: d.op.Seconds})
 	case Unpark:

@@ -60,6 +60,7 @@ func events() map[string]*regexp.Regexp {
 		"errors: deadline":                 `^error [0-9]+$`,
 		"state: leases of a later attempt": `"Attempts":[2-9][0-9]*,"Parked":false`,
 		"state: parked leases":             `"Parked":true`,
+		"state: failures":                  `^failure: `,
 		"state: items shown":               `^binding with [1-9]`,
 	}
 	all := make(map[string]*regexp.Regexp, len(patterns))

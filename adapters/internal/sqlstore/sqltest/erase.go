@@ -77,7 +77,7 @@ func (h *history) publish(queue, mark string, n int) {
 	}))
 }
 
-// claim acks some items with notes, leases others, and marks others as shown.
+// claim acks some items with notes, adds failures to others, and marks others as shown.
 func (h *history) claim() {
 	h.t.Helper()
 	h.must(h.store.Update(h.t.Context(), func(w storage.Writer) error {
@@ -96,6 +96,8 @@ func (h *history) claim() {
 			case !there || acked:
 			case h.random.IntN(2) == 0:
 				err = w.PutAck(inbox.Ack{Subscription: "s", Item: id, Owner: "w", At: 1, Note: h.text(goneMark)})
+			case h.random.IntN(2) == 0:
+				err = w.AddFailure(inbox.Lease{Subscription: "s", Item: id}.Failure(h.text(goneMark), 1))
 			default:
 				err = w.MarkShown("s", "w", []int64{id})
 			}

@@ -31,6 +31,8 @@ func claiming() []whole {
 			done, err := sc.inbox.Unpark(ctx, app.Unpark{Items: []int64{3, 4}, Subscription: "jobs"})
 			return first(err, unless(len(done) == 2, "not both"))
 		}},
+		{name: "pause", do: setPaused(true)},
+		{name: "resume", do: setPaused(false)},
 		{name: "seek", do: seek("all", "ann", inbox.Place{Item: 3})},
 		{name: "seek by time, share one", do: seek("jobs", "w1", inbox.Place{Since: 1})},
 		{name: "peek", do: func(ctx context.Context, sc *scene) error {
@@ -60,12 +62,16 @@ func crew(ctx context.Context, sc *scene) error {
 
 func nack(subscriber string, delay int64) acting {
 	return func(ctx context.Context, sc *scene) error {
-		done, err := sc.inbox.Nack(ctx, app.Nack{Items: []int64{3, 4}, Subscriber: subscriber, Subscription: "jobs", Delay: delay})
+		done, err := sc.inbox.Nack(ctx, app.Nack{Items: []int64{3, 4}, Subscriber: subscriber, Subscription: "jobs", Delay: delay, Reason: "no"})
 		if err == nil && (len(done) != 2 || done[1].Parked != (subscriber == "w2")) {
 			err = fmt.Errorf("nacked %+v", done)
 		}
 		return err
 	}
+}
+
+func setPaused(paused bool) acting {
+	return func(ctx context.Context, sc *scene) error { return sc.inbox.SetPaused(ctx, "jobs", paused) }
 }
 
 func seek(subscription, subscriber string, to inbox.Place) acting {
