@@ -10,7 +10,12 @@ import (
 const bindingColumns = `b.subscription, b.subscriber, b.position, b.next_at, b.last_pull,
   b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through`
 
-// allBindings selects the same columns as the SQL function tundish_bindings, for a [boundRow].
+// boundColumns are the results of the SQL function tundish_bindings that a [boundRow] receives. Queries name them, so
+// that a later schema can add one.
+const boundColumns = `name, queue, rules, paused, scan, dropped, errors, parked, last_error,
+  subscription, subscriber, position, next_at, last_pull, b_dropped, b_errors, b_parked, b_last_error, judged_after, judged_through, newest`
+
+// allBindings selects the same columns without that function.
 const allBindings = `
 SELECT ` + subscriptionColumns + `, ` + bindingColumns + `,
   COALESCE((SELECT q.newest FROM queue AS q WHERE q.name = s.queue), 0)

@@ -141,7 +141,7 @@ func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 	return r.queryNumber("SELECT count(*) FROM lease"+c.String(), c.args...)
 }
 
-const leasesOn = "SELECT * FROM tundish_leases_on($1)"
+const leasesOn = "SELECT " + leaseColumns + " FROM tundish_leases_on($1)"
 
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
