@@ -28,7 +28,7 @@ BEGIN
   FROM counter AS c
   LEFT JOIN (
     SELECT name, kept, newest FROM (SELECT * FROM queue ORDER BY name LIMIT 1000) AS found
-    ORDER BY newest DESC LIMIT 50 /* MaxQueues */ + 1
+    ORDER BY newest DESC LIMIT 50 /* maxQueues */ + 1
   ) AS q ON true
   WHERE c.one;
 END $$;

@@ -19,7 +19,7 @@ BEGIN
   LATERAL (SELECT * FROM subscription WHERE name = ANY(ARRAY[b.subscription]) ORDER BY name DESC LIMIT 1) AS s,
   LATERAL (
     SELECT * FROM ack WHERE subscription = ANY(ARRAY[s.name]) AND item > GREATEST(s.scan, b.position)
-    ORDER BY subscription, item LIMIT 32 /* MaxPrefetchedClaims */ + 1
+    ORDER BY subscription, item LIMIT 32 /* maxPrefetchedClaims */ + 1
   ) AS a
   ORDER BY a.item;
 END $$;

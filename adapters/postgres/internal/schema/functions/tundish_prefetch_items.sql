@@ -25,7 +25,7 @@ BEGIN
   LATERAL (
     SELECT id, queue, created, expires, key, CASE WHEN octet_length(payload) <= 4096 THEN payload END AS payload
     FROM item WHERE queue = ANY(ARRAY[q.queue]) AND id > q.after
-    ORDER BY queue, id LIMIT 8 /* MaxPrefetchedItems */ + 1
+    ORDER BY queue, id LIMIT 8 /* maxPrefetchedItems */ + 1
   ) AS i
   ORDER BY i.id;
 END $$;

@@ -24,7 +24,7 @@ BEGIN
   ) AS b,
   LATERAL (
     SELECT * FROM lease WHERE subscription = ANY(ARRAY[b.subscription])
-    ORDER BY subscription, item LIMIT 32 /* MaxPrefetchedClaims */ + 1
+    ORDER BY subscription, item LIMIT 32 /* maxPrefetchedClaims */ + 1
   ) AS l
   ORDER BY l.item;
 END $$;

@@ -20,7 +20,7 @@ BEGIN
     SELECT n.* FROM previous,
       LATERAL (SELECT name, kept, newest FROM queue WHERE name < previous.name ORDER BY name DESC LIMIT 1) AS n
   ),
-  q AS (SELECT * FROM previous LIMIT 50 /* MaxQueues */ + 1)
+  q AS (SELECT * FROM previous LIMIT 50 /* maxQueues */ + 1)
   SELECT c.commits, c.item, c.pull, c.scheduled,
     (SELECT at FROM scheduled ORDER BY at LIMIT 1),
     (SELECT made FROM scheduled WHERE delayed ORDER BY made DESC LIMIT 1),
@@ -28,7 +28,7 @@ BEGIN
     q.name, q.kept, q.newest
   FROM (SELECT * FROM counter ORDER BY one DESC LIMIT 1) AS c
   LEFT JOIN q ON true
-  WHERE (SELECT count(*) FROM q) <= 50 /* MaxQueues */;
+  WHERE (SELECT count(*) FROM q) <= 50 /* maxQueues */;
 
   IF NOT FOUND THEN
     RETURN QUERY SELECT * FROM tundish_facts(false);
