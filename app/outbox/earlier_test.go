@@ -66,7 +66,7 @@ func TestAnOpenSendIsNotRepeatedAtAnotherReceiver(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer  error
 		second  Route
-		earlier bool // an earlier release has sent it once more since
+		earlier bool // an earlier release has sent it, and has stored no receiver
 		sends   int
 	}{
 		"absent at the same one":       {Ambiguous(errCut), Route{Receiver: "old"}, false, 1},
@@ -85,7 +85,7 @@ func TestAnOpenSendIsNotRepeatedAtAnotherReceiver(t *testing.T) {
 				first.DeliverOnce(r.Context(), "w", "s", nil)
 				r.peer.refuse(nil)
 				if c.earlier {
-					r.rewrite("s", id, func(e *Entry) { e.AttemptNo, e.FailedNo, e.Attempts = 2, 1, 1 })
+					r.rewrite("s", id, func(e *Entry) { e.Receiver = "" })
 				}
 				s := r.service(Options{Routes: []Route{c.second}, Config: Config{MaxVerifyAttempts: 2}})
 				stop := r.runBy(s, nil)

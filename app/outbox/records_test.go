@@ -17,7 +17,7 @@ func TestAFailedHookLeavesItsErrorWithoutSecrets(t *testing.T) {
 		want string
 	}{
 		"an error": {func() error { return errors.New("the meter\nis down") }, `the meter\u000ais down`},
-		"secrets":  {func() error { return errors.New("postgres://ann:s3cret@db and https://host/T0K3N") }, "postgres://ann:xxxxx@db and https://host/…"},
+		"secrets":  {func() error { return errors.New("postgres://ann:s3cret@db and https://host/T0K3N") }, "postgres://ann:******@db and https://host/…"},
 		"too long": {func() error { return errors.New(strings.Repeat("x", 5000)) }, strings.Repeat("x", outbox.MaxErrorBytes)},
 		"a panic":  {func() error { panic("oops") }, errHookDidNotReturn.Error()},
 	} {
