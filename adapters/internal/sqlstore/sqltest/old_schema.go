@@ -72,8 +72,17 @@ func requireOldRows(t *testing.T, store storage.Store) {
 			{Name: "empty", Version: 1, Data: []byte{}},
 			{Name: "failure/spared/q 2", Version: 2, Data: []byte("[2]")},
 		})
-		//PORTS
-		return nil
+		same(t, "the failures", ignore(t)(r.Failures([]int64{1, 2, 3})), []inbox.Failure{
+			{Subscription: "jobs", Item: 2, Number: 1, Round: 1, Attempt: 3, At: 1050, Kind: inbox.FailedWithError, Error: "the account is closed"},
+		})
+
+		subscriptions, err := r.Subscriptions()
+		isPaused := map[string]bool{}
+		for _, subscription := range subscriptions {
+			isPaused[subscription.Name] = subscription.Paused
+		}
+		same(t, "the pauses", isPaused, map[string]bool{"jobs": false, "paused": true})
+		return err
 	}))
 }
 

@@ -122,7 +122,17 @@ func partUses() []partUse {
 			create: update(createLines),
 			isSeen: view(func(r storage.Reader) (bool, error) { return r.Lines() != nil, nil }),
 		},
-		//FAILURES
+		{
+			part: schema.Failures,
+			create: update(func(w storage.Writer) error {
+				failure := inbox.Failure{Subscription: "s", Item: 1, Attempt: 1, Kind: inbox.FailedWithError, Error: "it failed"}
+				return cmp.Or(w.PutSubscription(inbox.NewSubscription("s", inbox.DefaultRules("q"), 0)), w.AddFailure(failure))
+			}),
+			isSeen: view(func(r storage.Reader) (bool, error) {
+				failures, err := r.Failures([]int64{1})
+				return len(failures) > 0, err
+			}),
+		},
 	}
 }
 
