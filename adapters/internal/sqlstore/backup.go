@@ -20,7 +20,7 @@ import (
 // Backup implements [storage.Maintenance]. It writes the copy to a temporary file next to path, and
 // renames that when it is complete, synced and checked. If the process is killed, the next maintenance
 // command deletes the temporary file. A database of an earlier release is copied as it is, so that
-// this release can make the backup for going back (STO-6).
+// this release can make the backup for going back (STO-6.15).
 func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.Backup, error) {
 	target, err := syspath.Abs(path)
 	if err != nil {

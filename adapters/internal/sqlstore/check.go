@@ -196,6 +196,9 @@ func describeMissing(object schema.Object) string {
 
 // findOrphans reports rows that violate a foreign key.
 func (t *tx) findOrphans() (findings []string, err error) {
+	if t.version == schemaVersion012 { // its conversion skips such rows
+		return nil, nil
+	}
 	var rows []struct{ Table, Parent string }
 	err = t.Select(&rows, `SELECT "table", parent FROM pragma_foreign_key_check`)
 	for _, row := range rows {

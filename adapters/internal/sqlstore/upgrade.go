@@ -20,7 +20,7 @@ import (
 const opUpgrade = "upgrade"
 
 // upgrade migrates a database of an earlier release in place, in one transaction, and leaves a copy of the old
-// file next to it (STO-6). It does nothing if another process was faster.
+// file next to it (STO-6.10). It does nothing if another process was faster.
 //
 // The copy gets its final name just before the commit, and is deleted if the transaction is rolled back. If the
 // process is killed, either the old or the new database remains, at worst with a superfluous copy.
@@ -117,7 +117,7 @@ func (s *Store) copyAndMigrate(t *tx) (kept string, err error) {
 }
 
 // refuseLiveSends returns an error if a worker holds the lease of a lane. That worker belongs to an earlier
-// release, so after the migration it could not record the outcome of its send.
+// release, so after the migration it could not record the outcome of its send (STO-6.12).
 func (t *tx) refuseLiveSends(now time.Time) error {
 	if !t.Has(schema.Outbox) {
 		return nil
@@ -154,7 +154,7 @@ func oldCopyLabel(version int64) string {
 }
 
 // warnOfOldCopies names the copies that migrations have kept. The user has not asked for them, and so may not
-// know that they still hold the data that was just erased.
+// know that they still hold the data that was just erased (CARE-4.5).
 func (s *Store) warnOfOldCopies() {
 	for version := int64(schemaVersion012); version < schema.Latest; version++ {
 		for _, path := range pathsWithPrefix(strings.TrimSuffix(s.path, ".db") + oldCopyLabel(version)) {

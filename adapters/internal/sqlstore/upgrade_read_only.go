@@ -9,10 +9,11 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // readCopy is a migrated temporary copy of an old database that cannot be changed, such as a file that is mounted
-// without its folder. Reading transactions use the copy instead (STO-6).
+// without its folder. Reading transactions use the copy instead (STO-6.14).
 type readCopy struct {
 	mu     sync.Mutex
 	store  *Store      // nil if there is no copy
@@ -36,7 +37,11 @@ func (s *Store) checkFilesWritable() error {
 	if err := s.checkWritable(); err != nil {
 		return err
 	}
-	switch code := s.diagnose(domain.ReadOnly); code {
+	code := s.diagnose(domain.ReadOnly)
+	if info, err := os.Stat(s.path); win.Is && err == nil && info.Mode()&0o200 == 0 { // the attribute "read-only"
+		code = domain.Denied
+	}
+	switch code {
 	case domain.ReadOnly:
 		return &domain.Error{Code: code, Text: "it is on a read-only file system", Remedy: remedyFor(code, s.path)}
 	case domain.Denied:

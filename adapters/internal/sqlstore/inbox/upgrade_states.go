@@ -31,7 +31,7 @@ type oldState struct {
 }
 
 // UpgradeStates moves the states, pauses and failures from the table counter to the tables of schema 6. A damaged
-// row does not stop it (STO-6).
+// row does not stop it (STO-6.11).
 func UpgradeStates(t Tx) error {
 	for {
 		var rows []struct {

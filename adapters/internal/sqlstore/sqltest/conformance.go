@@ -34,6 +34,8 @@ func RunConformance(t *testing.T, d sqlstore.Driver) {
 		for _, step := range slices.Concat(steps(), timing()) {
 			must(t, step.run(t.Context(), sc))
 		}
+		must(t, enter(t.Context(), sc.store)) // so that Check also reads the outbox
+		requireSound(t, sc.store)
 		must(t, sc.store.Close())
 	})
 
