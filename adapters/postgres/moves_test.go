@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"fmt"
 	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -14,20 +15,19 @@ import (
 // Rules: KEY-4.6
 func TestRestoreOfOnlyTheDataKeepsOrderedJobs(t *testing.T) {
 	short.Skip(t)
-	const asIn080 = "CREATE OR REPLACE TRIGGER join_line AFTER INSERT ON @.lease REFERENCING NEW TABLE AS added EXECUTE FUNCTION @.join_line()"
 	const restore = `pg_dump -Fc --no-sync -n "$2" -f dump "$1"; psql -qXc "DROP SCHEMA $2 CASCADE" "$1"
 pg_restore --schema-only -d "$1" dump; pg_restore --data-only -d "$1" dump`
-	for name, upgrade := range map[string]func(place){
-		"a new schema":          func(place) {},
-		"after prepare":         func(p place) { p.runScript(t, asIn080); p.prepare(t) },
-		"after the owner wrote": func(p place) { p.runScript(t, asIn080); newClient(t, p.address).mustSetOrder(t, true) },
+	for name, start := range map[string]func(place){
+		"a new schema": func(place) {},
+		"one of 0.8.0": func(p place) { p.loadDump(t, recorded+"0.8.0/jobs-postgres.sql.gz"); p.forgetClock(t); p.prepare(t) },
 	} {
 		p := direct(t).(place)
+		start(p)
 		c := newClient(t, p.address)
 		c.mustSetOrder(t, true)
 		c.publishKeyed(t, 3, 1)
 		c.wantPulled(t, 1)
-		upgrade(p)
+		first, _ := strconv.ParseInt(p.value(t, "SELECT min(id) FROM @.item WHERE queue = 'q'"), 10, 64)
 
 		cmd := exec.Command("sh", "-ec", restore, "sh", strings.TrimSuffix(p.server.Address(""), "&schema="), p.schema)
 		cmd.Dir = t.TempDir()
@@ -35,7 +35,7 @@ pg_restore --schema-only -d "$1" dump; pg_restore --data-only -d "$1" dump`
 			t.Fatalf("%s: %v: %s", name, err, out)
 		}
 		c.wantFindings(t)
-		if _, err := c.Ack(t.Context(), app.Ack{Item: 1, Subscriber: "worker"}); err != nil {
+		if _, err := c.Ack(t.Context(), app.Ack{Item: first, Subscriber: "worker"}); err != nil {
 			t.Fatal(err)
 		}
 		c.handleJobs(t, 2)
@@ -84,7 +84,7 @@ func TestOrderOutlastsSequencesThatWereLeftBehind(t *testing.T) {
 		owner.wantFindings(t)
 
 		p.runScript(t, fmt.Sprintf(`ALTER SEQUENCE @.outbox_entry_seq_seq RESTART %d; ALTER SEQUENCE @.caller_number RESTART;
-UPDATE @.ack SET note = 'another server' WHERE subscription = E'\ttimeline'`, test.restart))
+UPDATE @.tundish SET identity = 'another server'`, test.restart))
 		owner.wantFindings(t, "outbox_entry_seq_seq", "caller_number")
 		accept(writer, "def")
 		if order := p.server.Query(t, "SELECT encode(string_agg(prompt, '' ORDER BY seq), 'escape') FROM "+p.schema+".outbox_entry"); order != "abcdef" {

@@ -11,23 +11,26 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// A worker remembers that the optional SQL functions exist. A backup from an earlier release lacks
-// them, and after a restore only the owner may be allowed to call them.
-// Rules: PG-6.8
-func TestARunningWorkerOutlastsTheLossOfItsFunctions(t *testing.T) {
-	const functions = "ROUTINE S.opening_2, S.group_commit_3, S.publish_items_4, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
-	for name, loss := range map[string]string{
-		"dropped":  "DROP " + functions,
-		"of 0.7.0": "DROP ROUTINE S.group_commit_3, S.facts_2, S.bindings_2",
-		"no table": "DROP TABLE S.request",
-		"revoked":  "REVOKE EXECUTE ON " + functions + " FROM PUBLIC",
+// Rules: PG-16.1
+func TestARunningWorkerGoesOnOncePrepareHasRepairedItsFunctions(t *testing.T) {
+	const functions = "ROUTINE @.tundish_open, @.tundish_group_commit, @.tundish_publish, @.tundish_take_turn, @.tundish_put_acks"
+	for name, loss := range map[string]struct{ statement, advice string }{
+		"dropped": {"DROP " + functions, "' prepare"},
+		"revoked": {"REVOKE EXECUTE ON " + functions + " FROM PUBLIC", "the role lacks a right"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			owner := direct(t).(place)
 			owner.subscribeWorker(t)
-			owner.asMember(t).withInbox(t, func(in *app.Inbox, _ storage.Store) error {
+			member := owner.asMember(t)
+			member.withInbox(t, func(in *app.Inbox, _ storage.Store) error {
 				return handleTwoJobs(t.Context(), in, func() {
-					owner.server.Query(t, strings.ReplaceAll(loss, "S.", owner.schema+"."))
+					owner.runScript(t, loss.statement)
+					other := openPatiently(t, member.address)
+					defer other.Close()
+					if err := insert(t, other); !strings.Contains(fmt.Sprint(err), loss.advice) {
+						t.Errorf("got %v, want the advice %q", err, loss.advice)
+					}
+					owner.prepare(t)
 				})
 			})
 		})

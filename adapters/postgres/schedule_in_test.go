@@ -2,7 +2,9 @@ package postgres_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -33,7 +35,7 @@ func TestFirstMessageInATransactionNeedsNoOtherConnection(t *testing.T) {
 
 // The transaction that has written first publishes last, as when it has waited for the lock of a row.
 // Rules: LIB-4.4
-func TestMessagesOfTransactionsKeepTheirOrderIfTheSequenceIsUsable(t *testing.T) {
+func TestMessagesOfTransactionsKeepTheirOrder(t *testing.T) {
 	p := direct(t).(place)
 	c, early, late := newClient(t, p.address), connectTo(t, p), connectTo(t, p)
 	c.publish(t)
@@ -42,26 +44,39 @@ func TestMessagesOfTransactionsKeepTheirOrderIfTheSequenceIsUsable(t *testing.T)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, step := range []struct {
-		change     string
-		keepsOrder bool
-	}{{"NULL", true}, {"REVOKE ALL ON @.caller_number FROM PUBLIC", false}, {"DROP SEQUENCE @.caller_number", false}} {
-		p.runScript(t, step.change)
-		for _, conn := range []*pgx.Conn{early, late} {
-			if _, err := conn.Exec(t.Context(), "BEGIN; SET LOCAL ROLE member_"+p.schema+"; SELECT txid_current()"); err != nil {
-				t.Fatal(err)
-			}
+	for _, conn := range []*pgx.Conn{early, late} {
+		if _, err := conn.Exec(t.Context(), "BEGIN; SET LOCAL ROLE member_"+p.schema+"; SELECT txid_current()"); err != nil {
+			t.Fatal(err)
 		}
-		var numbers []int64
-		for _, conn := range []*pgx.Conn{late, early} {
-			number, err := c.store.ScheduleIn(t.Context(), conn.QueryRow, draft.Scheduled)
-			if err := errors.Join(err, onlyError(conn.Exec(t.Context(), "COMMIT"))); err != nil || number < 1<<52 || number >= 1<<53 {
-				t.Fatalf("after %s, the number is %d: %v", step.change, number, err)
-			}
-			numbers = append(numbers, number)
+	}
+	var numbers []int64
+	for _, conn := range []*pgx.Conn{late, early} {
+		number, err := c.store.ScheduleIn(t.Context(), conn.QueryRow, draft.Scheduled)
+		if err := errors.Join(err, onlyError(conn.Exec(t.Context(), "COMMIT"))); err != nil || number < 1<<52 || number >= 1<<53 {
+			t.Fatalf("the number is %d: %v", number, err)
 		}
-		if slices.IsSorted(numbers) != step.keepsOrder {
-			t.Errorf("after %s, the numbers are %d", step.change, numbers)
-		}
+		numbers = append(numbers, number)
+	}
+	if !slices.IsSorted(numbers) {
+		t.Errorf("the numbers are %d", numbers)
+	}
+}
+
+// A restore without grants takes the sequence away from all roles but its owner.
+// Rules: LIB-4.4, PG-16.3
+func TestPublishInATransactionIsRefusedUntilPrepareGrantsTheSequence(t *testing.T) {
+	p := direct(t).(place)
+	c, caller := newClient(t, p.address), newLockQueue(t, p)
+	c.publish(t)
+	p.asMember(t)
+	draft := must(c.Prepare(t.Context(), app.Message{Queue: "q", Payload: []byte("1")}))
+	caller.exec("REVOKE ALL ON caller_number FROM PUBLIC; SET ROLE member_" + p.schema)
+
+	if _, err := c.store.ScheduleIn(t.Context(), caller.conn.QueryRow, draft.Scheduled); !strings.Contains(fmt.Sprint(err), "' prepare") {
+		t.Errorf("without the right, the error is %v", err)
+	}
+	p.prepare(t)
+	if _, err := c.store.ScheduleIn(t.Context(), caller.conn.QueryRow, draft.Scheduled); err != nil {
+		t.Error(err)
 	}
 }

@@ -223,8 +223,13 @@ func TestADumpThatWasCutOffIsNamedAsSuch(t *testing.T) {
 	c := newClient(t, p.address)
 	c.publish(t)
 	dump(t, p.server, p.schema)()
-	p.server.Query(t, "ALTER TABLE "+p.schema+".ack DROP CONSTRAINT ack_pkey")
+	p.runScript(t, "ALTER TABLE @.ack DROP CONSTRAINT ack_pkey")
+	if err := insert(t, c.store); err == nil || !strings.Contains(err.Error(), "cut off") {
+		t.Errorf("without the first key, a write gets %v", err)
+	}
+
+	p.runScript(t, "ALTER TABLE @.ack ADD PRIMARY KEY (subscription, item); DROP INDEX @.tundish_request_arrived")
 	if _, err := c.store.AfterRestore(t.Context(), rules.Hold{}); err == nil || !strings.Contains(err.Error(), "cut off") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("without the last index, AfterRestore gets %v", err)
 	}
 }
