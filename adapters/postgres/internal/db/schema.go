@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/tundish-go/tundish/adapters/postgres/internal/schema"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -73,8 +72,9 @@ func (db *DB) truncatedBackupError() error {
 // too.
 const InboxLock = "inbox"
 
-// lockText returns the text whose hash identifies an advisory lock of this schema.
-func (db *DB) lockText(name string) string { return schema.LockName(db.location.schema, name) }
+// lockText returns the text whose hash identifies an advisory lock of this schema. Programs of all releases must
+// compute the same text, because a migration waits for their writers.
+func (db *DB) lockText(name string) string { return db.location.schema + "/" + name }
 
 // lockName returns the SQL literal that names an advisory lock of this schema, or NULL for an empty
 // name. The server grants advisory locks in the order of the requests.
@@ -85,10 +85,13 @@ func (db *DB) lockName(name string) string {
 	return Quote(db.lockText(name))
 }
 
+// LockKey returns the arguments with which the server's functions for advisory locks name a lock of this schema.
+func (db *DB) LockKey(name string) string { return lockClass + ", hashtext(" + db.lockName(name) + ")" }
+
 // beginLockedSQL returns statements that begin a transaction, take InboxLock, and set the search path. They work
 // without any of the schema's tables and functions.
 func (db *DB) beginLockedSQL(ctx context.Context) string {
 	return fmt.Sprintf(`BEGIN ISOLATION LEVEL READ COMMITTED; %s; SET LOCAL lock_timeout = %d; SET LOCAL synchronous_commit = on;
-SET LOCAL search_path TO %s, pg_temp; SELECT FROM pg_advisory_xact_lock(%s, hashtext(%s))`,
-		idleTimeoutSQL(db.writerIdleTimeout), lockTimeoutFor(ctx).Milliseconds(), db.Quoted(), lockClass, db.lockName(InboxLock))
+SET LOCAL search_path TO %s, pg_temp; SELECT FROM pg_advisory_xact_lock(%s)`,
+		idleTimeoutSQL(db.writerIdleTimeout), lockTimeoutFor(ctx).Milliseconds(), db.Quoted(), db.LockKey(InboxLock))
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -74,14 +73,9 @@ func (s Store) updateLanes(ctx context.Context, changes []*storage.LaneChange) e
 
 // tryLocksSQL returns a query with a column for each change, which is 1 if it has got the locks of withLane.
 func (s Store) tryLocksSQL(changes []*storage.LaneChange) string {
-	quoted := s.db.Quoted()
-	schema := strings.ReplaceAll(quoted[1:len(quoted)-1], `""`, `"`)
-	key := func(name string) string {
-		return unversioned.LockClass + ", hashtext(" + db.Quote(unversioned.LockName(schema, name)) + ")"
-	}
 	columns := make([]string, len(changes))
 	for i, c := range changes {
-		columns[i] = fmt.Sprintf("(pg_try_advisory_xact_lock_shared(%s) AND pg_try_advisory_xact_lock(%s))::int", key(workspaceLock(c.Lane.Workspace)), key(laneLock(c.Lane)))
+		columns[i] = fmt.Sprintf("(pg_try_advisory_xact_lock_shared(%s) AND pg_try_advisory_xact_lock(%s))::int", s.db.LockKey(workspaceLock(c.Lane.Workspace)), s.db.LockKey(laneLock(c.Lane)))
 	}
 	return "SELECT " + strings.Join(columns, ", ")
 }

@@ -78,6 +78,7 @@ BEGIN
       -- The triggers of order by key call these, and go on doing so under the new names.
       EXECUTE format('DROP FUNCTION IF EXISTS tundish_%s()', _found.proname);
       EXECUTE format('ALTER FUNCTION %s RENAME TO tundish_%s', _found.signature, _found.proname);
+      EXECUTE format('ALTER FUNCTION tundish_%s() OWNER TO %I', _found.proname, _owner);
     ELSE
       EXECUTE format('DROP ROUTINE %s', _found.signature);
     END IF;

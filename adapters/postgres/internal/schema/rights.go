@@ -66,7 +66,9 @@ GROUP BY kind, rights ORDER BY kind DESC`
 // The second column is true if the role has those rights itself, and not from a group.
 func (r Release) MissingGrants() string {
 	return r.ownObjects(currentSchema) + `,
-role (id, name) AS (SELECT oid, quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^pg_' UNION ALL SELECT 0, 'PUBLIC'),
+role AS MATERIALIZED (
+  SELECT id, name FROM (SELECT oid, quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^pg_' AND NOT rolsuper UNION ALL SELECT 0, 'PUBLIC') AS roles (id, name)
+  WHERE has_table_privilege(id, 'tundish'::regclass, 'SELECT')),
 writing (rights) AS (SELECT '{SELECT,INSERT,UPDATE,DELETE}'::text[]),
 rule (held, kind, needed) AS (VALUES
   ((TABLE writing), 'TABLE', (TABLE writing)), ((TABLE writing), 'ROUTINE', '{EXECUTE}'), ((TABLE writing), 'SEQUENCE', '{USAGE}'),

@@ -26,6 +26,9 @@ var files embed.FS
 //go:embed lines.sql
 var Lines string
 
+// LockClass is the first key of all advisory locks of tundish. It is the ASCII text "tund" as a number.
+const LockClass = "1953853028"
+
 // Numbers say which programs can use a schema: those whose own Version lies between its OldestClient and its Version.
 type Numbers struct {
 	Version      int64 // the number of the last migration

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -33,11 +34,12 @@ func TestFitOfAStoredSchema(t *testing.T) {
 // Rules: PG-12.6
 func TestFunctionsChangeOnlyWithTheNumber(t *testing.T) {
 	hashes := map[int64]string{
-		3: "0000000000000000",
+		3: "9dcb0400c1f30b1d",
 	}
 
 	release := Current()
-	text := strings.ReplaceAll(release.Functions(), "\r\n", "\n")
+	commentOrSpace := regexp.MustCompile(`(--.*|/\*.*?\*/|\s)+`)
+	text := commentOrSpace.ReplaceAllString(release.Functions(), " ")
 	if got := fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))); got != hashes[release.Version] {
 		t.Errorf("the functions have the hash %s, which is not that of schema %d. If that schema is released, add a migration "+
 			"with the next number. Then put the hash into this test", got, release.Version)

@@ -32,10 +32,10 @@ BEGIN
   IF _patience > 0 THEN
     _unused := set_config('lock_timeout', _patience::text, true) || set_config('synchronous_commit', 'on', true);
     IF _shared IS NOT NULL THEN
-      _unused := pg_advisory_xact_lock_shared(1953853028, hashtext(_shared))::text;
+      _unused := pg_advisory_xact_lock_shared(1953853028 /* schema.LockClass */, hashtext(_shared))::text;
     END IF;
     IF _locked IS NOT NULL THEN
-      _unused := pg_advisory_xact_lock(1953853028, hashtext(_locked))::text;
+      _unused := pg_advisory_xact_lock(1953853028 /* schema.LockClass */, hashtext(_locked))::text;
     END IF;
     synchronous := current_setting('synchronous_standby_names') <> '';
   END IF;
