@@ -151,6 +151,7 @@ func TestPromptIsRefusedWithoutAnOutbox(t *testing.T) {
 func TestNoOutboxRefusesEachWrite(t *testing.T) {
 	calls := callsOf[storage.Outbox](t.Context(), storage.NoOutbox{})
 	delete(calls, "ViewOutbox")
+	delete(calls, "HookRoutes")
 	for name, call := range calls {
 		if err := call(); !errors.Is(err, storage.ErrNoOutbox) {
 			t.Errorf("%s returned %v", name, err)
