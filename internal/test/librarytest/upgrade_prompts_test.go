@@ -55,6 +55,13 @@ func oldFactsInFile(t *testing.T) oldOutbox {
 }
 
 func oldFactsOnServer(t *testing.T) oldOutbox {
+	old := restoredFactsOnServer(t)
+	must(old.db.Exec("DELETE FROM ack WHERE subscription = E'\\ttimeline'"))
+	return old
+}
+
+// restoredFactsOnServer keeps the identity of the server that has made the dump, so the store sees a failover.
+func restoredFactsOnServer(t *testing.T) oldOutbox {
 	short.Skip(t)
 	server, schema := pgtest.Shared(t), "s"+strings.ToLower(rand.Text())
 	address := strings.TrimSuffix(server.Address(""), "&schema=")
@@ -65,7 +72,6 @@ func oldFactsOnServer(t *testing.T) oldOutbox {
 	}
 
 	db := must(sql.Open("pgx", address+"&search_path="+schema))
-	must(db.Exec("DELETE FROM ack WHERE subscription = E'\\ttimeline'")) // or the loaded dump would count as a failover
 	return oldOutbox{db, func() storage.Outbox {
 		check(db.Close())
 		store := must(postgres.Open(server.Address(schema)))
@@ -246,6 +252,20 @@ func TestAMigrationKeepsClientsIDsAndTheOrderOfAcceptance(t *testing.T) {
 			t.Errorf("a new prompt has got the number %d again", seq)
 		}
 	})
+}
+
+// A failover gives the waiting prompts the server's time, which is unrelated to the recorded one.
+// Rules: OUT-23.7
+func TestAFailoverMakesAMigratedWaitNeitherLongerNorShorter(t *testing.T) {
+	store := restoredFactsOnServer(t).migrate()
+	check(store.Release(t.Context(), "w")) // any write notices the failover
+
+	prompts := storedPrompts(t, store)
+	for id, length := range map[string]time.Duration{"long-wait": 2 * time.Hour, "short-wait": 30 * time.Minute} {
+		if e := prompts[id]; e.Reason != rules.ReasonFailover || e.NextAttemptAt.Sub(e.TurnWaitSince) != length {
+			t.Errorf("want %s to be parked after a wait of %v, got %+v", id, length, e)
+		}
+	}
 }
 
 // Rules: OUT-12.1
