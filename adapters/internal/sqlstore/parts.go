@@ -12,7 +12,7 @@ type partSet uint8
 
 func (s partSet) has(part schema.Part) bool { return s&(1<<part) != 0 }
 
-func (s *partSet) add(part schema.Part) { *s |= 1 << part }
+func (s partSet) with(part schema.Part) partSet { return s | 1<<part }
 
 // partCache is what a connection knows about the optional parts of its database. A committed part is never
 // removed, but another process may create a missing one at any time.
@@ -44,9 +44,9 @@ func (t *tx) Has(part schema.Part) bool {
 	case err != nil:
 		return true
 	case found:
-		cache.present.add(part)
+		cache.present = cache.present.with(part)
 	default:
-		cache.missing.add(part)
+		cache.missing = cache.missing.with(part)
 	}
 	return found
 }
@@ -72,8 +72,8 @@ func (t *tx) revalidateMissingParts() error {
 }
 
 // findMarker reports whether the database has the column that marks a part. A query of sqlite_schema would cost
-// ten times as much. PRAGMA index_list is as cheap as table_info, but it does not notice that another process has
-// created the table since this connection parsed the schema.
+// much more, and PRAGMA index_list does not notice that another process has created the table since this connection
+// parsed the schema.
 func (t *tx) findMarker(part schema.Part) (found bool, err error) {
 	table, marker := part.Marker()
 	var column string
@@ -95,7 +95,7 @@ func (t *tx) Create(part schema.Part) error {
 	if err := t.runScript(part.Creation(t.version)); err != nil {
 		return err
 	}
-	t.conn.parts.present.add(part)
+	t.conn.parts.present = t.conn.parts.present.with(part)
 	return nil
 }
 
