@@ -55,7 +55,9 @@ func (p place) expectRefusedMigration(t *testing.T, code domain.Code, words stri
 
 // startPrepare runs Prepare in the background, and returns once that waits for a lock. If the test stalls for longer
 // than Prepare waits, it tries again.
-func (p place) startPrepare(ctx context.Context, t *testing.T) (ended <-chan error) {
+func (p place) startPrepare(t *testing.T) (ended <-chan error, interrupt func()) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	t.Cleanup(interrupt)
 	store, result := newClient(t, p.address).store, make(chan error, 1)
 	go func() {
 		for {
@@ -69,7 +71,7 @@ func (p place) startPrepare(ctx context.Context, t *testing.T) (ended <-chan err
 	eventually(t, "the migration waits", func() bool {
 		return p.value(t, "SELECT count(*) FROM pg_stat_activity WHERE application_name = '@' AND wait_event_type = 'Lock'") == "1"
 	})
-	return result
+	return result, interrupt
 }
 
 // Rules: PG-12.4, PG-16.4
@@ -139,7 +141,7 @@ func TestMigrationWaitsForAnOlderTransactionOfTheOutbox(t *testing.T) {
 	old := newLockQueue(t, p)
 	old.exec(oldOpening)
 
-	ended := p.startPrepare(t.Context(), t)
+	ended, _ := p.startPrepare(t)
 	old.exec(`UPDATE outbox_dedupe SET digest = '1 0123456789abcdef' WHERE workspace = 'moved' AND client_message_id ^@ E'\t'; COMMIT`)
 
 	if err := <-ended; err != nil {
@@ -155,7 +157,7 @@ func TestMigrationLetsAnOlderWriterFinish(t *testing.T) {
 	old := newLockQueue(t, p)
 	old.exec("BEGIN; SELECT pg_advisory_xact_lock" + inboxLock)
 
-	ended := p.startPrepare(t.Context(), t)
+	ended, _ := p.startPrepare(t)
 	old.exec("LOCK tundish IN ACCESS SHARE MODE NOWAIT; INSERT INTO ack VALUES (' late', 0, '1', 0, 'e30='); COMMIT")
 
 	if err := <-ended; err != nil {
@@ -239,8 +241,7 @@ func TestInterruptedMigrationChangesNothing(t *testing.T) {
 	p := lastRelease(t)
 	before, reader := p.fingerprint(t), newLockQueue(t, p)
 	reader.exec("BEGIN; LOCK outbox_dedupe IN ACCESS SHARE MODE")
-	ctx, interrupt := context.WithCancel(t.Context())
-	ended := p.startPrepare(ctx, t)
+	ended, interrupt := p.startPrepare(t)
 
 	interrupt()
 	if err := <-ended; err == nil {
@@ -273,9 +274,11 @@ CREATE EVENT TRIGGER kill ON ddl_command_end EXECUTE FUNCTION public.kill()`)
 		p.server.Query(t, "SELECT setval('public.step', 1, false)")
 		doomed := p
 		doomed.address += fmt.Sprintf("&options=-ctest.fatal_step%%3D%d", step)
-		if _, err := doomed.tryPrepare(t); err == nil {
+		_, err := doomed.tryPrepare(t)
+		if err == nil {
 			break
-		} else if domain.CodeOf(err) != domain.IO || p.fingerprint(t) != before {
+		}
+		if domain.CodeOf(err) != domain.IO || p.fingerprint(t) != before {
 			t.Fatalf("a kill at step %d has changed the schema, or gave another error: %v", step, err)
 		}
 	}
