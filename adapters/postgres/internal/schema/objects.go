@@ -8,6 +8,7 @@ import (
 
 // An application may keep objects of its own in the inbox's schema. The functions of this file list ours, by the names in
 // the CREATE statements of the files. Each returns an SQL array, and none includes the objects of order by key.
+// They do not read DROP statements, so a migration that removes an index for good must take it out of [Release.Indexes].
 
 // FirstTables lists the tables that an inbox of any release has. A role's rights on them show what it is meant to do.
 func (r Release) FirstTables() string { return sqlArray(created("TABLE", r.read("0001.sql"))) }
