@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/schema"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -100,7 +101,7 @@ func TestOnlyPrepareRunsAMigrationThatStopsOlderPrograms(t *testing.T) {
 		t.Error("the refused calls have changed the schema")
 	}
 
-	if done := owner.prepare(t); done.Created || done.From != 2 || done.To != 3 || len(done.Ungranted) > 0 {
+	if done := owner.prepare(t); done.Created || done.From != 2 || done.To != schema.Current().Version || len(done.Ungranted) > 0 {
 		t.Errorf("the migration: %+v", done)
 	}
 	member.useEverything(t)
@@ -120,7 +121,7 @@ func TestOlderProgramsCanReadTheVersionOfANewOrMigratedSchema(t *testing.T) {
 	for _, p := range []place{fresh, lastRelease(t)} {
 		p.useEverythingAfterPrepare(t)
 		old := newLockQueue(t, p)
-		old.expect("SELECT version FROM opening(current_schema(), 1000, 1000, NULL, NULL)", 3)
+		old.expect("SELECT version FROM opening(current_schema(), 1000, 1000, NULL, NULL)", schema.Current().Version)
 		old.exec(`SELECT FROM facts(true); SELECT FROM bindings(NULL, 'worker');
 SELECT FROM prefetch_leases(NULL, 'worker'); SELECT FROM prefetch_acks(NULL, 'worker'); SELECT FROM prefetch_items(NULL, 'worker')`)
 		p.expectValue(t, "SELECT string_agg(proname, ' ' ORDER BY proname) FROM pg_proc WHERE pronamespace = '@'::regnamespace AND proname !~ '^tundish_'",
@@ -186,7 +187,7 @@ func TestMigrationStartsOverAfterADeadlock(t *testing.T) {
 	if err := errors.Join(<-prepared, <-written); err != nil {
 		t.Fatal(err)
 	}
-	p.expectValue(t, "SELECT version FROM @.tundish", "3")
+	p.expectValue(t, "SELECT version FROM @.tundish", fmt.Sprint(schema.Current().Version))
 }
 
 // A publish in a caller's transaction reads no version, so an older program goes on with that.
