@@ -7,11 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/internal/test/isolated"
@@ -144,12 +146,18 @@ func TestHooksTellOnceOfALargeFileThatNothingMigrates(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var outputs string
-	for range 10 {
-		outputs += f.hook(gaffLimit)
+	var reminder string
+	isReminded := func() bool {
+		reminder = f.hook(gaffLimit)
+		return reminder != ""
 	}
-	if strings.Count(outputs, "\n") != 1 || !strings.HasSuffix(outputs, " check\n") {
-		t.Errorf("ten hooks print %q, want one line that names check", outputs)
+	if !holdsWithinAMinute(isReminded) || !strings.HasSuffix(reminder, " check\n") {
+		t.Errorf("the hooks print %q, want a line that names check", reminder)
+	}
+	for range 10 {
+		if got := f.hook(gaffLimit); got != "" {
+			t.Errorf("a later hook prints %q, want nothing", got)
+		}
 	}
 	if copies := f.copies(); len(copies) > 0 {
 		t.Fatalf("a hook has made the copy %q", copies)
@@ -157,4 +165,43 @@ func TestHooksTellOnceOfALargeFileThatNothingMigrates(t *testing.T) {
 
 	run(t, f.build, f.dir, "", "check")
 	f.wantMailOnce()
+}
+
+// Nothing would start another waiter while its session is idle.
+// Rules: HOOK-10.5
+func TestWaiterOutlastsASchemaThatIsNotPrepared(t *testing.T) {
+	short.Skip(t)
+	const database = "--db=postgres:///?schema=released"
+	b, dir := builds[0], t.TempDir()
+	b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
+	run(t, b, dir, "", database, "prepare")
+	cmd := command(t, b, dir, database, "wake", "claude-code", "--as", "dora")
+	cmd.Env = append(cmd.Env, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_CODE_SESSION_ID=one", "CLAUDE_PID="+strconv.Itoa(startIdleHost(t).Process.Pid))
+	w := startWaiter(t, cmd)
+	registered(t, dir, "one")
+
+	const restoreOldDump = `(echo 'DROP SCHEMA released CASCADE;'; gzip -dc testdata/released/0.14.0/postgres.sql.gz) | psql -qX1 -v ON_ERROR_STOP=1`
+	isRestored := func() bool { // the restore may lose a deadlock with the waiter
+		restore := exec.CommandContext(t.Context(), "sh", "-c", restoreOldDump)
+		restore.Env = append(os.Environ(), b.env...)
+		return restore.Run() == nil
+	}
+	hasMetOldSchema := func() bool {
+		paths, _ := filepath.Glob(filepath.Join(dir, records.Root, "*", "events")) // the pattern is valid
+		return slices.ContainsFunc(paths, func(path string) bool {
+			history, _ := os.ReadFile(path)
+			return bytes.Contains(history, []byte("this tundish needs 3"))
+		})
+	}
+	if !holdsWithinAMinute(isRestored) || !holdsWithinAMinute(hasMetOldSchema) {
+		t.Fatal("the waiter has not met the old schema")
+	}
+
+	run(t, b, dir, "", database, "prepare")
+	run(t, b, dir, "", database, "subscribe", "late", "--as", "dora", "--queue", "late")
+	run(t, b, dir, "", database, "publish", "late", `"wake up"`)
+	w.end(t, 10)
+	if got := w.text.String(); !strings.Contains(got, "wake up") {
+		t.Errorf("the waiter prints %q, want the mail", got)
+	}
 }

@@ -65,7 +65,7 @@ func (u upgrade) expect(b build, words, want string) {
 	}
 }
 
-// Rules: STO-6.16
+// Rules: STO-6.9
 func TestEarlierReleaseStopsAtTheMigrationAndLosesNothing(t *testing.T) {
 	short.Skip(t)
 	old := buildUnmigratedRelease(t)

@@ -2,16 +2,11 @@ package cli
 
 import "github.com/tundish-go/tundish/internal/lib/migration"
 
-// migrationPolicy returns env.Migration for a file that is about to be opened. After a migration, a note says where
-// the copy of the old file is. If no person sees that note, it is also saved for mentionMigration.
+// migrationPolicy returns env.Migration for a file that is about to be opened, and adds the note about the migration.
 func (env *Env) migrationPolicy() migration.Policy {
 	policy := env.Migration
 	policy.Done = func(done migration.Result) {
-		note := done.Warning().Line()
-		env.Note("%s", note)
-		if !env.isSeenByPerson() {
-			env.Sessions().Records.SaveMigrationNote(note)
-		}
+		env.noteMigration(done.Warning().Line())
 		if env.Migration.Done != nil {
 			env.Migration.Done(done)
 		}
@@ -19,7 +14,21 @@ func (env *Env) migrationPolicy() migration.Policy {
 	return policy
 }
 
-// mentionMigration tells a person at a terminal of a migration that a hook or another program has made (STO-6.15).
+// noteMigration prints the note that names the copy of the old file. If no person sees it, and agents use the database, it
+// also saves the note for mentionMigration. A hook only saves it, because nobody reads its notes.
+func (env *Env) noteMigration(note string) {
+	records := env.Sessions().Records
+	if isHookCall(env.Args) && records.SaveMigrationNote(note) == nil {
+		return
+	}
+
+	env.Note("%s", note)
+	if records.Used() && !env.isSeenByPerson() {
+		_ = records.SaveMigrationNote(note) // it is on standard error too
+	}
+}
+
+// mentionMigration tells a person at a terminal of a migration that a hook or another program has made (STO-6.8).
 func (env *Env) mentionMigration() {
 	if env.Database == "" || !env.isSeenByPerson() {
 		return

@@ -2,7 +2,9 @@ package records
 
 import (
 	"context"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 )
 
@@ -15,12 +17,16 @@ func (r *Store) ClaimMigrationReminder(ctx context.Context, interval time.Durati
 	return r.claimOncePer(ctx, migrationReminderFile, interval)
 }
 
-// SaveMigrationNote keeps the note about a migration that no person has seen. It keeps nothing for a database that no
-// session has used.
-func (r *Store) SaveMigrationNote(note string) {
-	if r.Used() {
-		_ = os.WriteFile(r.file(migrationNoteFile), []byte(note), 0o600) // the migration has succeeded all the same
+// SaveMigrationNote keeps the note about a migration that no person has seen. It does not take the store's lock, because
+// a session's registration, which holds that, may be what migrates the database.
+func (r *Store) SaveMigrationNote(note string) error {
+	if !filepath.IsAbs(r.folder) {
+		return fs.ErrNotExist // there is no home folder
 	}
+	if err := os.MkdirAll(r.folder, 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(r.file(migrationNoteFile), []byte(note), 0o600)
 }
 
 // TakeMigrationNote returns the saved note and removes it. It returns "" if there is none.
