@@ -1,6 +1,6 @@
-// Command publisher publishes from one goroutine until it is killed, and also builds in an earlier
-// release. It prints what the client of load_test.go prints. Every second message has a dedupe id,
-// and is repeated after a failure. For one that is certainly not stored, it prints the id 0.
+// Command publisher publishes from one goroutine until it is killed. It prints what the client of
+// load_test.go prints. Every second message has a dedupe id, and is repeated after a failure. For one
+// that is certainly not stored, it prints the id 0.
 package main
 
 import (
