@@ -58,7 +58,7 @@ func openAs(t *testing.T, address string, release schema.Release) *postgres.Stor
 	return store
 }
 
-// Rules: PG-12.4, PG-12.6
+// Rules: OUT-20.3, PG-12.4, PG-12.6
 func TestALaterCompatibleReleaseRollsOutBesideThisOne(t *testing.T) {
 	next := nextRelease(t, addColumns+"CREATE TABLE tundish_later (n bigint PRIMARY KEY);")
 	poll := next.Files.(fstest.MapFS)["functions/tundish_poll.sql"]
