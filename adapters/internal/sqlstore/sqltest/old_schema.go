@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/schema"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -67,9 +70,9 @@ func requireOldRows(t *testing.T, store storage.Store) {
 	t.Helper()
 	must(t, store.View(t.Context(), func(r storage.Reader) error {
 		same(t, "the items", ignore(t)(r.Count("q")), int64(3))
-		same(t, "the states", ignore(t)(r.States("")), []inbox.State{
+		requireStates(t, r, "", []inbox.State{
 			{Name: "cursor", Version: 4, Data: []byte("\x00\xffbinary"), ExpiresAt: 9000},
-			{Name: "empty", Version: 1, Data: []byte{}},
+			{Name: "empty", Version: 1},
 			{Name: "failure/spared/q 2", Version: 2, Data: []byte("[2]")},
 		})
 		same(t, "the failures", ignore(t)(r.Failures([]int64{1, 2, 3})), []inbox.Failure{
@@ -84,6 +87,16 @@ func requireOldRows(t *testing.T, store storage.Store) {
 		same(t, "the pauses", isPaused, map[string]bool{"jobs": false, "paused": true})
 		return err
 	}))
+}
+
+// requireStates demands the states with a prefix. The drivers differ in whether empty data is nil.
+func requireStates(t *testing.T, r storage.Reader, prefix string, want []inbox.State) {
+	t.Helper()
+	got, err := r.States(prefix)
+	must(t, err)
+	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("the states differ (-want +got):\n%s", diff)
+	}
 }
 
 // requireUnchangedOrMigrated demands that an interrupted migration of schema 5 has either changed nothing or kept

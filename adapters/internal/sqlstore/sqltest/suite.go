@@ -103,7 +103,7 @@ func topics() []topic {
 		{"only a live send stops a migration", testUpgradeLiveSend},
 		{"a migration that is killed at any step is repeated", testUpgradeKilled},
 		{"a migration on a full disk changes nothing", testUpgradeFullDisk},
-		{"a read-only old file is read through a copy", testReadOnlyOldFile},
+		{"an old file in a read-only folder is read through a copy", testReadOnlyOldFile},
 		{"an old file that is mounted alone is read through a copy", testMountedOldFile},
 		{"backup never migrates", testBackupOfOldFile},
 		{"restore migrates an old backup", testRestoreOldSchema},

@@ -96,9 +96,9 @@ func testUpgradeDamagedStates(t *testing.T, opener Opener) {
 	store := p.store(t, new(notices).options())
 	defer store.Close()
 	must(t, store.View(t.Context(), func(r storage.Reader) error {
-		same(t, "the states", ignore(t)(r.States("damaged")), []inbox.State{
+		requireStates(t, r, "damaged", []inbox.State{
 			{Name: "damaged data", Version: 3, Data: []byte("!not base64")},
-			{Name: "damaged name only", Version: 1, Data: []byte{}},
+			{Name: "damaged name only", Version: 1},
 			{Name: "damaged tab", Version: 1, Data: []byte("3 e30=")},
 			{Name: "damaged twice", Version: 1, Data: []byte("first")},
 			{Name: "damaged version", Version: 1, Data: []byte("{}"), ExpiresAt: 5},

@@ -202,7 +202,8 @@ func testReadOnlyOldFile(t *testing.T, opener Opener) {
 	p.raw(t, "PRAGMA journal_mode = DELETE") // as in a backup
 	own(t, p.path)
 	own(t, filepath.Dir(p.path))
-	must(t, os.Chmod(p.path, 0o400))
+	must(t, os.Chmod(filepath.Dir(p.path), 0o500))
+	defer os.Chmod(filepath.Dir(p.path), 0o700)
 
 	stdout, stderr := readThroughCopy(t, p, "read and write", asNobody)
 	same(t, "the output", stdout, "version 4, 0 findings")
