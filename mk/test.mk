@@ -108,7 +108,7 @@ NO_RACE_TESTS    := \
 NO_RACE = $(subst $() ,|,$(NO_RACE_TESTS))
 
 # These scenarios overload the machine with sixteen replicas and over a hundred server processes, so they run alone.
-FLEET := TestFleetOfTwoReleases
+FLEET := TestFleetOutlasts
 
 check-fleet:
 	@$(RUN_TESTS) -run $(FLEET) ./internal/test/librarytest
