@@ -19,7 +19,18 @@ var upgradeSteps = []upgradeStep{
 		"tundish.Open(ctx, tundish.Options{})", "tundish.Open(ctx, tundish.Options{UserInbox: true})",
 	}},
 	{quote: "add a method `Equal`", names: []string{"ports.Expressions"}},
-	{quote: "add `ScheduledHeads` to it", names: []string{"ports/storage.Remote"}},
+	{quote: "add `ScheduledHeads` to it, and delete `StatesNamed`", names: []string{"ports/storage.Remote", "ports/storage.Remote.StatesNamed"}},
+	{quote: "Add `SetPaused`", names: []string{"ports/storage.SubscriptionWriter"}},
+	{quote: "Add `Failures`, `AddFailure` and `EndRound`", names: []string{"ports/storage.Reader", "ports/storage.Writer"}},
+	{quote: "Delete `RemoveStatesUnder`", names: []string{"ports/storage.StateWriter", "ports/storage.StateWriter.RemoveStatesUnder"}},
+	{quote: "remove its parameter `building`", names: []string{"ports/storage.Operated.Prepare"}},
+	{quote: "Give `LaneWriter.Remove` the parameter `at`", names: []string{"ports/storage.LaneWriter.Remove"}},
+	{quote: "Give `SettleHook` the parameter `failure`", names: []string{"ports/storage.OutboxUpkeep.SettleHook"}, edits: []string{
+		"done bool, again time.Time) error", "done bool, again time.Time, failure string) error",
+		"done, again)", "done, again, failure)",
+	}},
+	{quote: "Give `DueHooks` the first parameter `workspaces`", names: []string{"ports/storage.OutboxReader.DueHooks"}},
+	{quote: "Add `HookRoutes` and `UpdateHookRoutes`", names: []string{"ports/storage.Outbox", "ports/storage.Store", "ports/porttest.OutboxStore"}},
 }
 
 func TestEachBreakHasAnUpgradeStep(t *testing.T) {
