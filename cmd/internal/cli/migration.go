@@ -17,14 +17,14 @@ func (env *Env) migrationPolicy() migration.Policy {
 // noteMigration prints the note that names the copy of the old file. If no person sees it, and agents use the database, it
 // also saves the note for mentionMigration. A hook only saves it, because nobody reads its notes.
 func (env *Env) noteMigration(note string) {
-	records := env.Sessions().Records
-	if isHookCall(env.Args) && records.SaveMigrationNote(note) == nil {
+	sessions := env.Sessions()
+	if isHookCall(env.Args) && sessions.SaveMigrationNote(note) == nil {
 		return
 	}
 
 	env.Note("%s", note)
-	if records.Used() && !env.isSeenByPerson() {
-		_ = records.SaveMigrationNote(note) // it is on standard error too
+	if sessions.IsUsed() && !env.isSeenByPerson() {
+		_ = sessions.SaveMigrationNote(note) // it is on standard error too
 	}
 }
 
@@ -33,7 +33,7 @@ func (env *Env) mentionMigration() {
 	if env.Database == "" || !env.isSeenByPerson() {
 		return
 	}
-	if note := env.Sessions().Records.TakeMigrationNote(); note != "" {
+	if note := env.Sessions().TakeMigrationNote(); note != "" {
 		env.Note("%s", note)
 	}
 }

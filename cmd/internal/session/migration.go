@@ -42,6 +42,15 @@ func (r *Registry) MigrateInBackground(ctx context.Context, launch Launch, byPro
 	return before.MigrationObstacle()
 }
 
+// EndBackgroundMigration records that the process of MigrateInBackground has succeeded.
+func (r *Registry) EndBackgroundMigration() error { return r.Records.MigrationLog().End("") }
+
+// SaveMigrationNote keeps the note about a migration until a person can be told.
+func (r *Registry) SaveMigrationNote(note string) error { return r.Records.SaveMigrationNote(note) }
+
+// TakeMigrationNote returns the saved note once. It returns "" if there is none.
+func (r *Registry) TakeMigrationNote() string { return r.Records.TakeMigrationNote() }
+
 // postponeMail ends a hook whose database awaits its migration, as cause says. It has a file migrated in the
 // background. If only the user can help, it tells them through the agent.
 func (c *hookCall) postponeMail(ctx context.Context, cause error) error {
