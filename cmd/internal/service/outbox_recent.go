@@ -45,7 +45,7 @@ func (s *Service) RecentSurvey(ctx context.Context) (*prompts.Survey, error) {
 }
 
 // read makes a new survey. For a screen that refreshes itself, it reads the prompts of a small outbox only if they have
-// changed. It judges them anew in any case, because time and leases matter too.
+// changed. It always judges them again, because time and leases matter too.
 func (c *surveyCache) read(ctx context.Context, v OutboxView) (survey *prompts.Survey, err error) {
 	if c.last == nil || c.last.Total >= fingerprintedPrompts {
 		c.list = promptList{}

@@ -41,7 +41,7 @@ func TestWhereAFileComesFrom(t *testing.T) {
 
 	row = table.Of(t, facts{Clues: Clues{Origin: "data", IsOriginFolder: true, HasRemovedBytes: true}}, trace)
 	row("a tracked file has moved into an ignored folder", conclusions{wasTracked: true}, nil)
-	row("that folder was created anew", conclusions{wasTracked: true}, func(f *facts) { f.Origin, f.IsOriginFolder = "", false })
+	row("that folder was deleted and created again", conclusions{wasTracked: true}, func(f *facts) { f.Origin, f.IsOriginFolder = "", false })
 	row("it has other bytes", conclusions{movedFrom: "data"}, func(f *facts) { f.HasRemovedBytes = false })
 	row("it is an ignored file that equals the tracked one", conclusions{movedFrom: "data"}, func(f *facts) { f.IsOriginFolder = false })
 	row("a commit has a secret at its path", conclusions{movedFrom: "data", copyOf: ".env"}, func(f *facts) { f.Originals = []Original{present} })
