@@ -97,6 +97,55 @@ func TestNeitherADeclinedOfferNorAFailingFormMarksAnything(t *testing.T) {
 	}
 }
 
+// Rules: PULL-17.5
+func TestARefusedPullPrintsAndMarksNothing(t *testing.T) {
+	for _, changes := range everyKindOfSubscription() {
+		t.Run(changes, func(t *testing.T) {
+			h := newHouse(t)
+			h.fill("q", 2)
+			h.subscribe("s", "w", rules(changes))
+			before := h.line("s", "w")
+
+			refusal := errors.New("not now")
+			request := app.Pull{Due: true, Subscriber: "w", Control: app.PullControl{Refusal: func() error { return refusal }}}
+			var out strings.Builder
+			if _, plan, err := h.PullWithPlan(t.Context(), request, &out); !errors.Is(err, refusal) || plan != nil || out.Len() > 0 {
+				t.Fatalf("it has printed %q, with the plan %+v and the error %v", out.String(), plan, err)
+			}
+			h.wantEqual(h.line("s", "w"), before)
+
+			refusal = nil
+			pulled, err := h.Pull(t.Context(), request, &out)
+			h.must(err)
+			h.wantEqual(pulled.Delivered, int64(2))
+		})
+	}
+}
+
+// Rules: PULL-17.5
+func TestPullWithPlanReturnsThePlanThatIsMadeUnderTheLock(t *testing.T) {
+	h := newHouse(t)
+	h.fill("q", 2)
+	h.subscribe("s", "w", rules("share=one limit=1"))
+	h.subscribe("s", "rival", nil)
+	request := app.Pull{Due: true, Subscriber: "w"}
+
+	h.store.between = func() { h.pull("s", "rival") } // takes item 1, which the snapshot has offered
+	_, plan, err := h.PullWithPlan(t.Context(), request, &failing{})
+	h.code(err, domain.Output)
+	h.wantEqual(plan.Batches[0].Items, []int64{2})
+
+	_, plan, err = h.PullWithPlan(t.Context(), request, io.Discard)
+	h.must(err)
+	h.wantEqual(plan.Batches[0].Items, []int64{2})
+
+	_, plan, err = h.PullWithPlan(t.Context(), request, io.Discard)
+	h.must(err)
+	if plan != nil {
+		t.Errorf("a pull with nothing to do has the plan %+v", plan)
+	}
+}
+
 // Rules: PULL-17.1
 func TestRecipientDecidesOnThePlanThatIsMadeUnderTheLock(t *testing.T) {
 	for refused, want := range map[int64]string{1: "[2]", 2: ""} {

@@ -20,7 +20,6 @@ import (
 type slowOutput struct {
 	file            *os.File
 	form            func(inbox.Plan) ([]byte, error) // nil for the text format
-	plan            inbox.Plan                       // of the current pull; empty if that has nothing to print or store
 	unmarked        unmarked.Output
 	unwritten       []byte // the end of the last text, which is still to be written
 	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
@@ -49,7 +48,6 @@ func (o *slowOutput) SetWriteDeadline(time.Time) error {
 // beginPull returns the next request. After a rollback, that is a marking pull, which asks one subscription for only as
 // many items as the reader already has. New items could overflow the pipe again, and then no pull would ever commit.
 func (o *slowOutput) beginPull(request app.Pull) app.Pull {
-	o.plan = inbox.Plan{}
 	o.marking = ""
 	if len(o.toMark) == 0 {
 		return request
@@ -61,13 +59,16 @@ func (o *slowOutput) beginPull(request app.Pull) app.Pull {
 	return request
 }
 
-// settle follows a pull that has committed.
-func (o *slowOutput) settle() {
-	if o.marking != "" && o.plan.Delivered() == 0 {
+// settle follows a pull that has succeeded. Its plan is nil if it had nothing to print or store.
+func (o *slowOutput) settle(plan *inbox.Plan) {
+	if plan == nil {
+		plan = &inbox.Plan{}
+	}
+	if o.marking != "" && plan.Delivered() == 0 {
 		delete(o.unmarked, o.marking) // the pull says nothing about other subscriptions
 		return
 	}
-	o.unmarked.Settle(o.plan)
+	o.unmarked.Settle(*plan)
 }
 
 // isCaughtUp reports whether the result of the current pull shows that no item is waiting.
@@ -77,7 +78,6 @@ func (o *slowOutput) isCaughtUp(pulled app.Pulled) bool {
 
 // render is the Form of each pull.
 func (o *slowOutput) render(plan inbox.Plan) ([]byte, error) {
-	o.plan = plan
 	rest := o.unmarked.OmitFrom(plan)
 	if o.form == nil {
 		return rest.Output(), nil
@@ -87,12 +87,12 @@ func (o *slowOutput) render(plan inbox.Plan) ([]byte, error) {
 
 // resume follows a pull that has rolled back because the reader is slow. It waits for the end of an
 // abandoned Write, and reports whether the reader gets that pull's text all the same.
-func (o *slowOutput) resume() (isPrinted bool) {
+func (o *slowOutput) resume(plan inbox.Plan) (isPrinted bool) {
 	if <-o.written == 0 {
 		return false
 	}
 
-	o.unmarked.Add(o.unmarked.OmitFrom(o.plan))
+	o.unmarked.Add(o.unmarked.OmitFrom(plan))
 	if o.marking == "" { // otherwise one subscription could keep the others waiting
 		o.toMark = slices.Sorted(maps.Keys(o.unmarked))
 	}
