@@ -15,7 +15,7 @@ import (
 
 // Agent describes the sessions of one subscriber name, and whether mail can wake them.
 type Agent struct {
-	CanWake      bool // a process waits for mail and would wake a session
+	CanWake      bool // a process waits for mail, or will after the current turn, and would wake a session
 	Waits        bool // a process waits for mail, even if waking is paused or turned off
 	WakeUpsToday int  // the number of wake-ups since local midnight
 	HasPageOpen  bool // the name belongs to a person who has the web page open
@@ -120,7 +120,8 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
 		a.Waits = a.Waits || s.Waits
-		a.CanWake = a.CanWake || r.waiterWorks(s) && !r.isSwitchedOff(s, now)
+		hasWaiter := r.waiterWorks(s) || r.waiterReturnsAfterTurn(s)
+		a.CanWake = a.CanWake || hasWaiter && !r.isSwitchedOff(s, now)
 		agents[s.Subscriber] = a
 	}
 

@@ -163,3 +163,28 @@ func TestTheNotifierDoesNotStartInItsStartersFolder(t *testing.T) {
 	d.must(err)
 	d.is(log.Read().LastWords, home)
 }
+
+// Rules: WAKE-4.5
+func TestAPluginsSessionCountsAsWakeableWhileItsWaiterYieldsToATurn(t *testing.T) {
+	w, name := withPlugin(t)
+	wantWakeable := func(when string, want bool) {
+		t.Helper()
+		agent, err := w.Agent(name, time.Now())
+		w.must(err)
+		if agent.CanWake != want {
+			t.Errorf("%s, CanWake is %t, want %t", when, agent.CanWake, want)
+		}
+	}
+	wantWakeable("before the first waiter", false)
+
+	w.isEmpty(w.woken())
+	w.must(w.waiter.Close())
+	wantWakeable("during the turn", true)
+
+	w.fire("session.idle")
+	wantWakeable("after the turn, without a new waiter", false)
+
+	w.fire("chat.message")
+	w.kill()
+	wantWakeable("after the host was killed in a turn", false)
+}

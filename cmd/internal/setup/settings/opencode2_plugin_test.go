@@ -60,7 +60,10 @@ for (const step of steps.split(",")) {
   const [what, sessionID = "main"] = step.split(" ")
   if (what === "undo") sessions.main.revert = {}
   else if (what === "prompt") await hooks.prompt({ sessionID })
-  else if (what === "completed" || what === "error") await hooks["execute.after"]({ sessionID, status: what })
+  else if (what === "completed" || what === "error") await hooks["execute.after"]({ sessionID, id: "quick", status: what })
+  else if (what === "slow-begins") await hooks["execute.before"]({ sessionID, id: "slow", messageID: "first" })
+  else if (what === "slow-ends") await hooks["execute.after"]({ sessionID, id: "slow", status: "completed" })
+  else if (what === "next-answer") await hooks["execute.before"]({ sessionID, id: "quick", messageID: "second" })
   else if (what === "shell") appendFileSync("log", "shell " + startShell("ls", sessionID).OPENCODE_PID + "\n")
   else bus.emit("event", { type: "session.execution." + what, data: { sessionID } })
 }
@@ -75,7 +78,7 @@ case $input in *agent_id*) event="subagent's $event" ;; *'"takes_no_text":false'
 echo "$event" $OPENCODE_PID $TUNDISH_AS $TUNDISH_OPENCODE_MODE >>log
 `
 
-// Rules: SES-4.9, HOOK-3.1, HOOK-5.4
+// Rules: SES-4.9, HOOK-3.1, HOOK-5.4, HOOK-5.5
 func TestThePluginOfOpencode2TellsItsClientsApart(t *testing.T) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
@@ -87,6 +90,8 @@ func TestThePluginOfOpencode2TellsItsClientsApart(t *testing.T) {
 	for _, c := range []struct{ client, steps, want string }{
 		{"terminal", "prompt,shell", "chat.message terminal bob|mail for main|shell terminal"},
 		{"terminal", "completed,error", "tool.execute.after terminal bob|mail for main|tool.execute.after terminal bob"},
+		{"terminal", "slow-begins,completed,slow-ends", "tool.execute.after terminal bob|tool.execute.after terminal bob|mail for main"},
+		{"terminal", "slow-begins,next-answer,completed", "tool.execute.after terminal bob|mail for main"},
 		{"terminal", "succeeded", "session.idle terminal bob|mail for main, continues"},
 		{"terminal", "interrupted", "session.idle terminal bob"},
 		{"terminal", "failed", "session.idle terminal bob"},

@@ -87,10 +87,32 @@ function mailbox(directory) {
   }
 }
 
+// toolCalls returns the functions that track which tools are running. The model reads no result until all calls of its
+// answer have ended, and /undo removes the earlier ones unread. So only the last call to end may take mail.
+function toolCalls() {
+  const running = new Map() // by the id of the session
+  return {
+    // A call that another plugin refuses may never report its end, so a new answer replaces the calls of the one before.
+    begin(sessionID, callID, answerID) {
+      const calls = running.get(sessionID)
+      if (calls && calls.answerID === answerID) calls.ids.add(callID)
+      else running.set(sessionID, { answerID, ids: new Set([callID]) })
+    },
+    // end reports whether the call belongs to the turn that is under way.
+    end: (sessionID, callID) => running.get(sessionID)?.ids.delete(callID) ?? false,
+    endAll: (sessionID) => running.delete(sessionID),
+    haveEnded: (sessionID) => !running.get(sessionID)?.ids.size,
+  }
+}
+
 // opencode 1 runs a session in the process that the user has started.
+
+// The shell tool ends its result with this note if the user has stopped it.
+const abortedCommand = /User aborted the command\n<\/\w+_metadata>$/
 
 async function server({ client, directory }) {
   const { ask, confirm, unconfirmedIn } = mailbox(directory)
+  const calls = toolCalls()
 
   // "opencode run" exits when its turn ends, so a prompt that is sent then never reaches the model.
   const exitsAfterTurn = process.argv.includes("run")
@@ -107,6 +129,7 @@ async function server({ client, directory }) {
   }
 
   const endTurn = async (id) => {
+    calls.endAll(id)
     const session = await sessionOf(id)
     const text = session && (await ask("session.idle", session, { takesText: !exitsAfterTurn && (await hasEndedWell(id)) }))
     if (!text) return
@@ -126,9 +149,14 @@ async function server({ client, directory }) {
       const text = session && (await ask("chat.message", session, { inDoubt, partID }))
       if (text) output.parts.push({ id: partID, sessionID, messageID, type: "text", text, synthetic: true })
     },
-    "tool.execute.after": async ({ sessionID }, output) => {
+    "tool.execute.before": async ({ sessionID, callID }) => calls.begin(sessionID, callID),
+    "tool.execute.after": async ({ sessionID, callID }, output) => {
+      const isInTurn = calls.end(sessionID, callID)
       // The result of an MCP tool has another form, so its mail waits for the next tool or the end of the turn.
-      const takesText = typeof output?.output === "string"
+      const hasText = typeof output?.output === "string"
+      // A tool that the user has stopped answers too, just before or after the turn ends. The model does not go on to read that.
+      const wasStopped = !isInTurn || (hasText && abortedCommand.test(output.output))
+      const takesText = hasText && !wasStopped && calls.haveEnded(sessionID)
       const session = await sessionOf(sessionID)
       const text = session && (await ask("tool.execute.after", session, { takesText }))
       if (text) output.output = `${output.output}\n\n${text}`
@@ -137,6 +165,7 @@ async function server({ client, directory }) {
       if (type === "session.idle") await endTurn(properties.sessionID)
       if (type !== "message.part.updated") return
       const { part } = properties
+      if (part?.state?.status === "error") calls.end(part.sessionID, part.callID) // no hook runs after a failed tool
       const stored = part?.text ?? part?.state?.output
       if (typeof stored === "string") confirm(part.sessionID, stored, part.id)
     },
@@ -263,6 +292,7 @@ async function setup(ctx) {
   const { directory } = ctx.location
   const { ask, confirm, unconfirmedIn } = mailbox(directory)
   const clientOf = await watchClients(ctx)
+  const calls = toolCalls()
 
   // deliver adds the mail to a session as a message of its own, which keeps the session's agent and model.
   const deliver = async (name, sessionID, takesText) => {
@@ -285,13 +315,19 @@ async function setup(ctx) {
   // An error must not fail the user's prompt or tool.
   const tryToDeliver = (...args) => deliver(...args).catch(() => {})
   await ctx.session.hook("prompt", ({ sessionID }) => tryToDeliver("chat.message", sessionID, true))
-  await ctx.tool.hook("execute.after", ({ sessionID, status }) => tryToDeliver("tool.execute.after", sessionID, status === "completed"))
+  await ctx.tool.hook("execute.before", ({ sessionID, id: callID, messageID }) => calls.begin(sessionID, callID, messageID))
+  await ctx.tool.hook("execute.after", ({ sessionID, id: callID, status }) => {
+    calls.end(sessionID, callID)
+    return tryToDeliver("tool.execute.after", sessionID, status === "completed" && calls.haveEnded(sessionID))
+  })
 
   const unloaded = new AbortController()
   const watchTurns = async () => {
     for await (const { type, data } of ctx.event.subscribe({ signal: unloaded.signal })) {
       const ending = /^session\.execution\.(succeeded|failed|interrupted)$/.exec(type)?.[1]
-      if (ending) tryToDeliver("session.idle", data.sessionID, ending === "succeeded")
+      if (!ending) continue
+      calls.endAll(data.sessionID)
+      tryToDeliver("session.idle", data.sessionID, ending === "succeeded")
     }
   }
   watchTurns().catch(() => {}) // it ends when the plugin is unloaded

@@ -42,9 +42,17 @@ for (const [i, name] of process.argv.slice(2).entries()) {
   if (step in lastMessages) {
     await hooks.event({ event: { type: "session.idle", properties: { sessionID } } })
   } else if (step === "run") { // the command, which the plugin finds among the arguments
+  } else if (step === "slow-begins") {
+    await hooks["tool.execute.before"]({ sessionID, callID: "slow" })
+  } else if (step === "slow-fails") {
+    await store({ callID: "slow", state: { status: "error" } })
   } else if (step.includes("tool")) {
+    const callID = step === "slow-tool-ends" ? "slow" : "call_" + i
+    if (callID !== "slow") await hooks["tool.execute.before"]({ sessionID, callID })
     const output = step === "mcp-tool" ? { content: [] } : { output: "result" }
-    await hooks["tool.execute.after"]({ sessionID }, output)
+    if (step === "stopped-tool") output.output += "\n\n<shell_metadata>\nUser aborted the command\n</shell_metadata>"
+    if (step === "tool-about-aborts") output.output = "User aborted the command\n</shell_metadata>\nis in shell.ts"
+    await hooks["tool.execute.after"]({ sessionID, callID }, output)
     if (step !== "mcp-tool") got = output.output
     await store({ state: { output: step === "reworded-tool" ? "censored" : got } })
   } else {
@@ -110,6 +118,23 @@ func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
 func TestThePluginOfOpencodeLeavesMailThatItCannotPassOn(t *testing.T) {
 	steps := "stored,mcp-tool,idle-after-esc,idle-before-the-abort-is-stored,idle-before-an-answer,idle-after-a-refused-tool,idle"
 	playOpencode(t, steps, "-|-|-|-|-|-|mail")
+}
+
+// Rules: HOOK-5.5
+func TestThePluginOfOpencodeLeavesMailWhileAnotherToolRuns(t *testing.T) {
+	for steps, want := range map[string]string{
+		"slow-begins,tool,slow-tool-ends":      "-|-|mail",
+		"slow-begins,tool,slow-fails,tool":     "-|-|-|mail",
+		"slow-begins,tool,idle-after-esc,tool": "-|-|-|mail",
+	} {
+		playOpencode(t, steps, want)
+	}
+}
+
+// Rules: HOOK-5.4
+func TestThePluginOfOpencodeLeavesMailAfterAStoppedTool(t *testing.T) {
+	playOpencode(t, "stored,stopped-tool,tool-about-aborts", "-|-|mail")
+	playOpencode(t, "slow-begins,idle-after-esc,slow-tool-ends,tool", "-|-|-|mail")
 }
 
 // Rules: HOOK-5.4

@@ -20,37 +20,81 @@ function mail(options, started) {
 
 const pause = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds))
 
+const pollInterval = 200 // milliseconds
+
+// /undo first stops the turn, and then removes all that follows its prompt. That would include mail that was sent in between.
+const undoTime = 3000 // milliseconds
+
 // wake waits for mail until the function that it returns is called. screen hides the version of opencode:
-//   options       for starting the command
-//   shown()       the id of the session on the screen; "" on the home screen, and undefined on any other
-//   parentOf(id)  resolves to the session that has started a subagent's, or to undefined
-//   isBusy(id)    reports whether a session cannot take a prompt now
-//   create()      shows a new session, and resolves to its id
+//   options          for starting the command
+//   shown()          the id of the session on the screen; "" on the home screen, and undefined on any other
+//   parentOf(id)     resolves to the session that has started a subagent's, or to undefined
+//   isBusy(id)       reports whether a session is in a turn
+//   wasCutShort(id)  reports whether its last turn has ended without a finished answer
+//   create()         shows a new session, and resolves to its id
 //   prompt(id, text)
 function wake(screen) {
   let over = false
   let child
+  const parents = new Map() // by the id of the session
+  const lastSeenBusy = new Map() // likewise
 
   const conversationOf = async (sessionID) => {
-    const parentID = await screen.parentOf(sessionID)
+    if (!parents.has(sessionID)) parents.set(sessionID, await screen.parentOf(sessionID))
+    const parentID = parents.get(sessionID)
     return parentID ? conversationOf(parentID) : sessionID
   }
+  const isOccupied = (sessionID) => {
+    if (screen.isBusy(sessionID)) {
+      lastSeenBusy.set(sessionID, performance.now())
+      return true
+    }
+    const hasJustEnded = performance.now() - (lastSeenBusy.get(sessionID) ?? -Infinity) < undoTime
+    return hasJustEnded && screen.wasCutShort(sessionID)
+  }
+  const showsOccupied = async () => {
+    const shown = screen.shown()
+    return Boolean(shown) && isOccupied(await conversationOf(shown).catch(() => shown))
+  }
+
+  // mailWhileIdle resolves to the mail, or to "" if the wait must begin again. What the command prints counts as read, so
+  // it does not run during a turn. The mail then stays unread until plugins/tundish.js can give it to the model.
+  const mailWhileIdle = async () => {
+    while (!over && (await showsOccupied())) await pause(pollInterval)
+    if (over) return ""
+
+    let isWaiting = true
+    let hasYielded = false
+    const yieldToTurn = async () => {
+      if (!(await showsOccupied()) || !isWaiting) return
+      hasYielded = true
+      child.kill()
+    }
+    const watch = setInterval(yieldToTurn, pollInterval)
+    const text = await mail(screen.options, (started) => (child = started))
+    clearInterval(watch)
+    isWaiting = false
+
+    const hasFailed = text === "" && !hasYielded && !over
+    if (hasFailed) await pause(30_000)
+    return text
+  }
+
   // recipient waits until a prompt can be sent: on the home screen, and in a conversation
-  // that is not busy.
+  // that is not occupied.
   const recipient = async () => {
     for (;;) {
       const shown = screen.shown()
       const sessionID = shown && (await conversationOf(shown))
-      const isIdle = sessionID ? !screen.isBusy(sessionID) : shown === ""
+      const isIdle = sessionID ? !isOccupied(sessionID) : shown === ""
       if (isIdle || over) return sessionID || screen.create()
-      await pause(200)
+      await pause(pollInterval)
     }
   }
   const send = async (text) => screen.prompt(await recipient(), text)
   const wait = async () => {
     while (!over) {
-      const text = await mail(screen.options, (started) => (child = started))
-      if (text === "" && !over) await pause(30_000)
+      const text = await mailWhileIdle()
       for (let sent = text === ""; !sent && !over; ) {
         sent = await send(text).then(() => true, () => pause(1000))
       }
@@ -84,6 +128,10 @@ export default {
         shown: () => ({ home: "", session: route.current.params?.sessionID })[route.current.name],
         parentOf: async (sessionID) => (await sessionOf(sessionID)).parentID, // the state of older versions has no parents
         isBusy: (sessionID) => (state.session.status(sessionID)?.type ?? "idle") !== "idle",
+        wasCutShort(sessionID) {
+          const last = state.session.messages(sessionID).at(-1)
+          return !last?.time?.completed || Boolean(last.error)
+        },
         async create() {
           const sessionID = (await client.session.create({}, { throwOnError: true })).data.id
           route.navigate("session", { sessionID })
@@ -93,7 +141,11 @@ export default {
         async prompt(sessionID, text) {
           const { agent, model } = await choicesIn(sessionID)
           const parts = [{ type: "text", text }]
-          await client.session.prompt({ sessionID, agent, model, variant: model?.variant, parts }, { throwOnError: true })
+          const answer = await client.session.prompt({ sessionID, agent, model, variant: model?.variant, parts }, { throwOnError: true })
+
+          // /undo restores files first, and may take longer than undoTime. It then removes the mail with the turn before it.
+          const { revert } = await sessionOf(sessionID).catch(() => ({}))
+          if (revert && revert.messageID !== answer.data?.info?.parentID) throw new Error("the mail must be sent again")
         },
       }),
     )
@@ -108,7 +160,8 @@ export function wakeTerminal(ctx) {
     options: { cwd: location().directory, env: { ...process.env, OPENCODE_PID: String(process.pid), OPENCODE_SESSION_ID: "" } },
     shown: () => ({ home: "", session: ui.router.current().sessionID })[ui.router.current().type],
     parentOf: async (sessionID) => (await client.session.get({ sessionID })).parentID,
-    isBusy: () => false, // a prompt joins the turn that is under way, so that later mail cannot overtake it
+    isBusy: (sessionID) => data.session.status(sessionID) === "running",
+    wasCutShort: (sessionID) => data.session.message.list(sessionID).at(-1)?.outcome !== "succeeded",
     async create() {
       const chosen = ui.model.current()
       const model = chosen && { providerID: chosen.providerID, id: chosen.modelID, variant: chosen.variant }

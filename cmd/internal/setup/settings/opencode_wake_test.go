@@ -11,15 +11,17 @@ import (
 )
 
 // opencodeScreen plays opencode's terminal interface for the plugin that wakes. Its arguments are the session on the screen
-// and one that is busy when first asked. It prints who gets the mail, with which agent, and whether it had to wait.
+// and one that is busy when first asked, and then the prompt that /undo removes during the mail's first turn. It prints
+// who gets the mail, with which agent, and whether it had to wait.
 const opencodeScreen = `
 import plugin from "./plugin.mjs"
 
-const [shown, busy] = process.argv.slice(2)
+const [shown, busy, undone] = process.argv.slice(2)
 const parents = { child: "main", grandchild: "child" }
-const messages = { new: [], main: [{ role: "user", agent: "plan" }], long: [{ role: "assistant" }] }
+const messages = { new: [], main: [{ role: "user", agent: "plan" }, { role: "assistant", time: { completed: 1 } }], long: [{ role: "assistant" }] }
 const choices = { long: { agent: "plan", model: { providerID: "local", id: "large", variant: "high" } } }
 let isWorking = true
+let revert
 const status = (id) => {
   if (id !== busy || !isWorking) return undefined
   isWorking = false
@@ -33,41 +35,115 @@ await plugin.tui({
   state: { session: { status, messages: (id) => messages[id] ?? [{ role: "user", agent: "general" }] } },
   client: { session: {
     create: async () => ({ data: { id: "new" } }),
-    get: async ({ sessionID }) => ({ data: { parentID: parents[sessionID], ...choices[sessionID] } }),
+    get: async ({ sessionID }) => ({ data: { parentID: parents[sessionID], revert, ...choices[sessionID] } }),
     prompt: async ({ sessionID, agent, model, variant, parts }) => {
       const chosen = model ? ["with", model.providerID, model.modelID, variant] : []
       console.log(parts[0].text, "for", sessionID, "as", agent ?? "default", ...chosen, isWorking ? "at once" : "after waiting")
-      dispose()
+      revert = undone && !revert ? { messageID: undone } : undefined
+      if (!revert) dispose()
+      return { data: { info: { parentID: "mail" } } }
     },
   } },
 })
 `
 
-// Rules: WAKE-4.4
+// Rules: WAKE-4.4, WAKE-4.5
 func TestMailWakesTheConversationOfOpencodeAndNoSubagent(t *testing.T) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
 	}
 	folder := t.TempDir()
-	plugin := withCommand(opencodeWakeText, []string{"echo", "letter"})
+	plugin := withCommand(opencodeWakeText, []string{"sh", "-c", "mkdir $PPID && echo letter || echo next"})
 	for name, text := range map[string][]byte{"plugin.mjs": plugin, "screen.mjs": []byte(opencodeScreen)} {
 		if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	for _, c := range []struct{ shown, busy, want string }{
+	for _, c := range []struct{ shown, busy, undone, want string }{
 		{shown: "home", want: "letter for new as default at once"},
 		{shown: "main", want: "letter for main as plan at once"},
+		{shown: "main", undone: "earlier", want: "letter for main as plan at once\nletter for main as plan at once"},
+		{shown: "main", undone: "mail", want: "letter for main as plan at once\nnext for main as plan at once"},
 		{shown: "long", want: "letter for long as plan with local large high at once"},
 		{shown: "grandchild", want: "letter for main as plan at once"},
 		{shown: "child", busy: "child", want: "letter for main as plan at once"},
 		{shown: "child", busy: "main", want: "letter for main as plan after waiting"},
 	} {
-		cmd := exec.CommandContext(t.Context(), "node", "screen.mjs", c.shown, c.busy)
+		cmd := exec.CommandContext(t.Context(), "node", "screen.mjs", c.shown, c.busy, c.undone)
 		cmd.Dir = folder
 		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != c.want {
 			t.Errorf("with %q on the screen and %q busy, got %q (%v), want %q", c.shown, c.busy, out, err, c.want)
+		}
+	}
+}
+
+// opencodeTurn plays a turn in the terminal of opencode 2, during which mail arrives. Its argument is the outcome of that turn.
+// It prints the mail that the session gets, and whether that has left /undo half a second.
+const opencodeTurn = `
+import { wakeTerminal } from "./plugin.mjs"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
+
+const outcome = process.argv[2]
+let status = "idle"
+let looks = 0 // at the running turn
+let lastLook
+const stop = wakeTerminal({
+  location: { directory: process.cwd() },
+  ui: { router: { current: () => ({ type: "session", sessionID: "main" }) } },
+  data: { session: {
+    message: { list: () => [{ type: "idle", outcome }] },
+    status() {
+      if (status === "running") [looks, lastLook] = [looks + 1, performance.now()]
+      return status
+    },
+  } },
+  client: { session: {
+    get: async () => ({}),
+    async prompt({ text }) {
+      const isTooEarly = outcome !== "succeeded" && performance.now() - lastLook < 500
+      console.log(text, "while", status, isTooEarly ? "too early" : "in time")
+      stop()
+    },
+  } },
+})
+
+const until = async (holds) => { while (!holds()) await sleep(10) }
+const waiterRuns = () => { try { return process.kill(Number(readFileSync("pid", "utf8")), 0) } catch { return false } }
+await until(() => existsSync("pid"))
+status = "running"
+await until(() => !waiterRuns())
+writeFileSync("mail", "")
+const seen = looks
+await until(() => looks > seen + 2)
+console.log(existsSync("mail") ? "unread" : "read")
+status = "idle"
+`
+
+// Rules: WAKE-4.5
+func TestMailStaysUnreadDuringATurnOfOpencode(t *testing.T) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skip("node is not installed")
+	}
+	const waiter = `echo $$ >new; mv new pid; until rm mail 2>/dev/null; do sleep 0.05; done; echo letter`
+	plugin := string(withCommand(opencodeWakeText, []string{"sh", "waiter.sh"}))
+
+	// A turn that has ended well must not wait for /undo, however long that may take.
+	for outcome, undoTime := range map[string]string{"succeeded": "Infinity", "interrupted": "500"} {
+		folder := t.TempDir()
+		plugin := strings.Replace(plugin, "const undoTime = 3000", "const undoTime = "+undoTime, 1)
+		for name, text := range map[string]string{"plugin.mjs": plugin, "turn.mjs": opencodeTurn, "waiter.sh": waiter} {
+			if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		cmd := exec.CommandContext(t.Context(), "node", "turn.mjs", outcome)
+		cmd.Dir = folder
+		const want = "unread\nletter while idle in time\n"
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want {
+			t.Errorf("after a turn that has %s, got %q (%v), want %q", outcome, out, err, want)
 		}
 	}
 }

@@ -165,3 +165,70 @@ func TestMailKeepsTheDraftOnTheHomeScreenOfOpencode(t *testing.T) {
 		s.await("half a thought")
 	})
 }
+
+// In version 2, /undo moves a prompt that waits for its turn into the editor, where the user may clear it. In both
+// versions, it removes a prompt that is sent just after it has stopped the turn.
+// Rules: WAKE-4.5
+func TestMailOutlastsUndoDuringAnAnswerOfOpencode(t *testing.T) {
+	t.Parallel()
+	each(t, []agent{opencode{}, opencode2{}}, func(t *testing.T, h agent) {
+		r := newRun(t, h).setUp()
+		s := r.open(h, "app", "app.opencode")
+		r.waits(1)
+		thinking := step{after: make(chan struct{})}
+		defer close(thinking.after)
+		s.expect(thinking)
+		s.prompt("A second thought")
+		rest()
+
+		r.tundish("send", s.name, "MAIL-meanwhile")
+		s.undoesWithoutLosing("MAIL-meanwhile")
+	})
+}
+
+// The model has not read the result of the quick tool, because the slow one still runs.
+// Rules: HOOK-5.5
+func TestMailOutlastsUndoBetweenTwoToolsOfOpencode(t *testing.T) {
+	t.Parallel()
+	each(t, []agent{opencode{}, opencode2{}}, func(t *testing.T, h agent) {
+		r := newRun(t, h).setUp()
+		s := r.open(h, "app", "app.opencode")
+		r.waits(1)
+		exists := func(name string) bool {
+			_, err := os.Stat(filepath.Join(r.home, name))
+			return err == nil
+		}
+		quick := h.shell(`until [ -e "$HOME/sent" ]; do sleep 0.1; done; touch "$HOME/quick-ends"`)
+		slow := h.shell(`touch "$HOME/slow-begins"; sleep 600`)
+		s.expect(step{calls: []call{quick, slow}})
+		s.prompt("A second thought")
+		r.until("both tools run", func() bool { return exists("slow-begins") })
+		rest()
+
+		r.tundish("send", s.name, "MAIL-meanwhile")
+		r.write(filepath.Join(r.home, "sent"), "")
+		r.until("the quick tool ends", func() bool { return exists("quick-ends") })
+		s.undoesWithoutLosing("MAIL-meanwhile")
+	})
+}
+
+// undoesWithoutLosing takes back the turn that is under way, and clears the editor. The mail that has arrived during that
+// turn must be unread until then, and must afterwards wake the session and stay in its conversation.
+func (s *session) undoesWithoutLosing(mail string) {
+	r := s.run
+	r.t.Helper()
+	rest()
+	r.contains(r.tundish("agents"), "unread=1", "can_wake=true")
+
+	s.say("/undo", func() bool { return !s.shows("/undo") })
+	s.reads(mail)
+	rest() // after a slow /undo, the mail comes again
+	r.until("the mail has been answered", func() bool { return s.shows(mail) && !s.shows("reverted|esc interrupt") })
+	s.press("C-u")
+	s.prompt("A third thought")
+
+	r.hasOnce(s.last().text(), mail)
+	if s.has("A second thought") {
+		r.t.Error("the turn was not undone")
+	}
+}
