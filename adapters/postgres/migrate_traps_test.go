@@ -311,3 +311,17 @@ INSERT INTO @.ack VALUES (' failure/s 0', 0, '1', 0, 'e30='), (' bad data', 0, '
 	p.expectValue(t, rowsOf("SELECT name, version, expires, encode(data, 'escape') FROM @.tundish_state"), `("bad data",4,9,"not base64!") ("bad version",1,0,{})`)
 	p.expectValue(t, "SELECT count(*) FROM @.ack", "0")
 }
+
+// The server alters no table whose triggers are still to fire.
+// Rules: PG-16.1
+func TestMigrationWorksWithAnApplicationsDeferredTriggers(t *testing.T) {
+	p := lastRelease(t)
+	p.runScript(t, `
+CREATE TABLE @.audit (operation text);
+CREATE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO @.audit VALUES (TG_OP); RETURN NULL; END';
+CREATE CONSTRAINT TRIGGER audit AFTER DELETE ON @.ack INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION @.record()`)
+
+	p.prepare(t)
+
+	p.expectValue(t, "SELECT DISTINCT operation FROM @.audit", "DELETE")
+}

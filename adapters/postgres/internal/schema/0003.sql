@@ -7,6 +7,9 @@
 -- should happen before any work is done.
 LOCK TABLE ack, subscription, outbox_entry, outbox_delivered, outbox_dedupe IN ACCESS EXCLUSIVE MODE;
 
+-- The application may have deferred triggers on these tables. The server alters no table while any is still to fire.
+SET CONSTRAINTS ALL IMMEDIATE;
+
 -- An older worker could not record the result of a send that is under way, so its prompt would be in doubt.
 DO $$
 DECLARE
@@ -208,6 +211,14 @@ BEGIN
     WHERE grantee <> relowner
   LOOP
     EXECUTE format('GRANT %s ON %s TO %s', _grant.privilege_type, _grant.tables, _grant.role);
+  END LOOP;
+
+  -- The identity leaves ack too. The first writer after a failover records it, even one that may only read tundish.
+  FOR _grant IN
+    SELECT COALESCE(NULLIF(grantee, 0)::regrole::text, 'PUBLIC') AS role FROM pg_class, aclexplode(relacl)
+    WHERE oid = 'ack'::regclass AND privilege_type = 'UPDATE' AND NOT has_table_privilege(grantee, 'tundish'::regclass, 'UPDATE')
+  LOOP
+    EXECUTE format('GRANT UPDATE (identity) ON tundish TO %s', _grant.role);
   END LOOP;
 END $$;
 
