@@ -174,6 +174,7 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 		return s.copyError(target, err)
 	})
 	if err != nil {
+		_ = os.Remove(temp.Name() + "-journal") // SQLite leaves it if the disk fills up, and the caller deletes only temp
 		return err
 	}
 
