@@ -17,6 +17,8 @@ type Policy struct {
 	MaxBytes int64
 	// Deadline, unless it is zero, ends a migration even if the context of its transaction lasts longer.
 	Deadline time.Time
+	// InPlace makes a read fail if the file cannot be changed. Otherwise it uses a migrated temporary copy.
+	InPlace bool
 	// Done, unless it is nil, is called after this store has migrated the file, in place of a warning.
 	Done func(Result)
 }
