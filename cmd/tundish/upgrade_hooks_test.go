@@ -4,6 +4,7 @@ package main_test
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,6 +31,7 @@ type largeOldFile struct {
 	*testing.T
 	build build
 	dir   string
+	event string           // gaff's
 	log   records.StartLog // of the migration in the background
 }
 
@@ -44,13 +46,13 @@ python3 -c 'import sqlite3, sys; db = sqlite3.connect(sys.argv[1]); db.executesc
 	if out, err := exec.CommandContext(t.Context(), "sh", "-ec", grow, "sh", path, strconv.Itoa(megabytes)).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	return largeOldFile{T: t, build: b, dir: dir, log: records.Open(dir, path).MigrationLog()}
+	return largeOldFile{T: t, build: b, dir: dir, event: "tool_batch", log: records.Open(dir, path).MigrationLog()}
 }
 
 // pull runs a pull as gaff does, with the time limit in a variable. It returns what gaff passes on to the agent.
 func (f largeOldFile) pull(limit string, flags ...string) (output, errorText string) {
 	cmd := command(f.T, f.build, f.dir, append([]string{"--now", "1800003600", "pull", "failed", "--as", "ann"}, flags...)...)
-	cmd.Env = append(cmd.Env, limit, "GAFF_EVENT=tool_batch")
+	cmd.Env = append(cmd.Env, limit, "GAFF_EVENT="+f.event)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -164,6 +166,30 @@ func TestHooksTellOnceOfALargeFileThatNothingMigrates(t *testing.T) {
 	}
 
 	run(t, f.build, f.dir, "", "check")
+	f.wantMailOnce()
+}
+
+// Such a hook fails, which gaff shows to nobody.
+// Rules: HOOK-10.2
+func TestHookWithoutSessionFilesHasALargeFileMigratedAtTheEndOfATurn(t *testing.T) {
+	short.Skip(t)
+	f := newLargeOldFile(t, builds[0], 5)
+	root := filepath.Join(f.dir, records.Root)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(root), 0o700), os.WriteFile(root, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	f.event = "stop"
+	namesCheck := func() bool {
+		_, errorText := f.pull(gaffLimit, "--hook", "gaff")
+		return strings.Contains(errorText, " check")
+	}
+	if !holdsWithinAMinute(namesCheck) {
+		t.Fatal("no hook has failed with the advice to run check")
+	}
+	f.awaitMigration()
+
+	f.event = "prompt"
 	f.wantMailOnce()
 }
 

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,8 +34,7 @@ func (r *Registry) MigrateInBackground(ctx context.Context, launch Launch, byPro
 	stderr, before, err := log.Claim(byPrompt)
 	if stderr != nil {
 		defer stderr.Close()
-		command := slices.Concat([]string{launch.Program}, launch.Flags, []string{"--db", r.Database, "prepare", "--background"})
-		err = process.Spawn(context.WithoutCancel(ctx), r.Lookup, command, r.Home, stderr)
+		err = r.spawnMigration(ctx, launch, stderr)
 	}
 	if err != nil {
 		return "it cannot be started in the background: " + err.Error()
@@ -51,12 +51,22 @@ func (r *Registry) SaveMigrationNote(note string) error { return r.Records.SaveM
 // TakeMigrationNote returns the saved note once. It returns "" if there is none.
 func (r *Registry) TakeMigrationNote() string { return r.Records.TakeMigrationNote() }
 
+// spawnMigration starts the process that migrates the database's file. log may be nil.
+func (r *Registry) spawnMigration(ctx context.Context, launch Launch, log *os.File) error {
+	command := slices.Concat([]string{launch.Program}, launch.Flags, []string{"--db", r.Database, "prepare", "--background"})
+	return process.Spawn(context.WithoutCancel(ctx), r.Lookup, command, r.Home, log)
+}
+
 // postponeMail ends a hook whose database awaits its migration, as cause says. It has a file migrated in the
 // background. If only the user can help, it tells them through the agent.
 func (c *hookCall) postponeMail(ctx context.Context, cause error) error {
 	r := c.registry
 	if r.Records.Writable() != nil {
-		return cause // without its files, the hook can neither start that process nor limit its reminders
+		// Without its files, the hook can count neither attempts nor reminders. So it fails, and makes one attempt per turn.
+		if c.Event.Continues && !r.Server {
+			_ = r.spawnMigration(ctx, c.Launch, nil) // cause already says how to migrate by hand
+		}
+		return cause
 	}
 
 	problem := cause.Error()
