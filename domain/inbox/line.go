@@ -6,7 +6,7 @@ package inbox
 // lease. Those that do not wait hold the line: they are due, running, postponed or parked. A line has one holder,
 // unless several of its jobs had begun before the rule did.
 //
-// The triggers of both SQL stores repeat [NextInLine], and PostgreSQL's function for a turn repeats [LineGate].
+// The triggers of both SQL stores repeat [NextInLine], and PostgreSQL's tundish_take_turn repeats [LineGate].
 
 // NoEnd is the Until of a job that waits: the last second of the year 9999. It is stored, so it cannot change.
 const NoEnd = 253402300799

@@ -155,7 +155,7 @@ func Drop(readers []QueueReader, losses []Loss, matches func(subscription string
 // that directly follow it, but never past a kept item (RET-2). removed must be ascending. next is
 // the first kept item after the position, or 0 if there is none.
 //
-// PostgreSQL's function position_after repeats this rule, so change both together.
+// PostgreSQL's function tundish_position_after repeats this rule, so change both together.
 func Advance(position int64, removed []int64, next int64) int64 {
 	for _, id := range removed {
 		if next != 0 && id > next {
