@@ -17,7 +17,7 @@ import (
 func TestEachDriverFaultIsHandled(t *testing.T) {
 	short.Skip(t)
 	sqltest.RunFaults(t, sqltest.Faulty{
-		Driver: sqlstore.Driver{Connector: newConnector, WithMode: withMode, Classify: classify},
+		Driver: sqlstore.Driver{Connector: newConnector, WithMode: withMode, CopyPages: copyPages, Classify: classify},
 		Error:  func(code int) error { return sqlite3.Error{Code: sqlite3.ErrNo(code)} },
 	})
 }

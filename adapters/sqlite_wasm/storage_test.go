@@ -9,5 +9,5 @@ import (
 
 // Rules: STO-13.2, OUT-3.3, OUT-7.3, OUT-7.6, OUT-11.1, OUT-12.1, OUT-12.2, OUT-18.7
 func TestStorage(t *testing.T) {
-	sqltest.RunConformance(t, sqlstore.Driver{Connector: newConnector, WithMode: withMode, Classify: classify, ExtendedCode: extendedCode})
+	sqltest.RunConformance(t, sqlstore.Driver{Connector: newConnector, WithMode: withMode, CopyPages: copyPages, Classify: classify, ExtendedCode: extendedCode})
 }

@@ -157,8 +157,15 @@ func (s *Store) removeAbandoned() {
 }
 
 // copyInto writes a consistent copy of the database, including the commits in its log, to the empty
-// file temp. target is the name for error messages.
+// file temp. The copy is compact, because SQLite rebuilds every table and index. target is the name for error messages.
 func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target string) error {
+	return s.writeCopy(ctx, temp, target, func(conn *connection) error {
+		return conn.exec(ctx, "VACUUM INTO ?", temp.Name())
+	})
+}
+
+// writeCopy calls write, which copies the database of conn to temp, and then syncs that file.
+func (s *Store) writeCopy(ctx context.Context, temp *atomicfile.File, target string, write func(conn *connection) error) error {
 	const op = "copy"
 	conn, err := s.dedicatedConnection(ctx, op)
 	if err != nil {
@@ -167,7 +174,7 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 	defer conn.close()
 	defer s.beginLongRead()()
 	err = s.newLockWaiter().retry(ctx, op, func() error {
-		err := conn.exec(ctx, "VACUUM INTO ?", temp.Name())
+		err := write(conn)
 		if err == nil || ctx.Err() != nil {
 			return err
 		}

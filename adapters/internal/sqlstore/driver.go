@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"context"
 	"database/sql/driver"
 
 	"github.com/tundish-go/tundish/domain"
@@ -17,6 +18,9 @@ type Driver struct {
 	// WithMode is like Connector, but uses mode instead of "rw" as the URI's mode parameter.
 	// Further URI parameters may be appended to mode.
 	WithMode func(path, mode string) (driver.Connector, error)
+	// CopyPages copies a database to the empty file at path, with SQLite's online backup API and [CopyInSteps].
+	// source is the driver's own connection, and is in a read transaction. The copy is closed on return.
+	CopyPages func(ctx context.Context, source any, path string) error
 	// Classify maps an error of the driver to a [domain.Code], based on SQLite's primary result
 	// code. It returns Internal for an error that does not come from the driver.
 	Classify func(err error) domain.Code

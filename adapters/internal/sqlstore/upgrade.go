@@ -103,11 +103,12 @@ func (s *Store) copyAndMigrate(t *tx) (kept string, err error) {
 	}
 
 	label := oldCopyLabel(t.version)
-	temp, err := s.copyToTemp(t.ctx)
-	if temp != nil { // a failed copy leaves a file too
-		defer temp.Discard()
-	}
+	temp, err := s.createTempCopy()
 	if err != nil {
+		return "", systemError("keep a copy of", s.path, err)
+	}
+	defer temp.Discard()
+	if err := s.copyPagesInto(t.ctx, temp); err != nil {
 		return "", err
 	}
 	if err := t.migrate(); err != nil {

@@ -86,7 +86,7 @@ func (s *Store) makeReadCopy(ctx context.Context) (*Store, error) {
 		return nil, err
 	}
 
-	if err = s.copyInto(ctx, temp, temp.Name()); err == nil {
+	if err = s.copyPagesInto(ctx, temp); err == nil {
 		err = copied.requireDatabase(ctx, reading())
 	}
 	if domain.CodeOf(err) == domain.Full {

@@ -36,6 +36,9 @@ func (f Faulty) open(ctx context.Context, plan *faultdrv.Plan, path string, opts
 		}
 		return plan.Connector(inner), nil
 	}
+	failing.CopyPages = func(ctx context.Context, source any, path string) error {
+		return faultdrv.Exec(ctx, source, "copy pages", func(inner driver.Conn) error { return f.Driver.CopyPages(ctx, inner, path) })
+	}
 	return sqlstore.Open(ctx, failing, path, opts)
 }
 

@@ -1,11 +1,8 @@
 package sqltest
 
 import (
-	"bytes"
 	"errors"
-	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -65,19 +62,13 @@ func testRestoreOldSchema(t *testing.T, opener Opener) {
 	}
 }
 
-// oldDamage returns ways to damage a database of schema 4, by what Check then says.
+// oldDamage returns kinds of damage that stop the migration of schema 4, by what Check then says.
 func oldDamage(t *testing.T) map[string]func(Place) {
 	return map[string]func(Place){
 		"the table counter is missing":      func(p Place) { p.raw(t, "DROP TABLE counter") },
 		"the table outbox_entry is missing": func(p Place) { p.raw(t, "DROP TABLE outbox_entry") },
 		"the file is damaged": func(p Place) {
-			root, err := strconv.Atoi(p.ask(t, "SELECT rootpage FROM sqlite_schema WHERE name = 'item'"))
-			must(t, err)
-			content, err := os.ReadFile(p.path)
-			must(t, err)
-			const pageBytes = 2048
-			copy(content[(root-1)*pageBytes:], bytes.Repeat([]byte{0xa5}, pageBytes))
-			must(t, os.WriteFile(p.path, content, 0o600))
+			p.overwritePage(t, "SELECT rootpage FROM sqlite_schema WHERE name = 'counter'")
 		},
 	}
 }

@@ -53,6 +53,13 @@ func (c *conn) ExecContext(ctx context.Context, query string, args []driver.Name
 	return done, err
 }
 
+// Exec calls act with the driver's own connection inside wrapped, which comes from [Plan.Connector]. The call counts
+// as one operation, and can fail like a statement.
+func Exec(ctx context.Context, wrapped any, name string, act func(inner driver.Conn) error) error {
+	c := wrapped.(*conn)
+	return c.plan.do(ctx, named("exec", name), c, false, func() error { return act(c.Conn) })
+}
+
 // QueryContext implements [driver.QueryerContext].
 func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	inner, ok := c.Conn.(driver.QueryerContext)
