@@ -142,6 +142,37 @@ func TestNewWaiterReplacesTheOneBefore(t *testing.T) {
 	})
 }
 
+// The plugin of opencode stops its waiter when a turn begins, and sends whatever that has printed.
+// Rules: WAKE-4.6
+func TestAStoppedWaiterMarksTheMailThatItHasPrinted(t *testing.T) {
+	eachDriver(t, func(t *testing.T, b build) {
+		t.Parallel()
+		for range 5 { // the signal may come too late to matter
+			dir := t.TempDir()
+			run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
+			run(t, b, dir, "", "publish", "q", "1")
+			cmd := command(t, b, dir, "wake", "opencode", "--as", "a", "--process", strconv.Itoa(os.Getpid()))
+			cmd.Env = append(cmd.Env, "HOME="+dir)
+			printed, err := cmd.StdoutPipe()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := cmd.Start(); err != nil {
+				t.Fatal(err)
+			}
+
+			if _, err := printed.Read(make([]byte, 1)); err != nil {
+				t.Fatalf("the waiter has printed nothing: %v", err)
+			}
+			_ = cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+			_ = cmd.Wait()
+			if out := run(t, b, dir, "", "pull", "--due", "--as", "a"); strings.Contains(out, "[q#1]") {
+				t.Fatalf("the mail comes again: %q", out)
+			}
+		}
+	})
+}
+
 // Rules: WAKE-4.2
 func TestWaiterEndsWithinFiveSecondsOfItsHost(t *testing.T) {
 	short.Skip(t)

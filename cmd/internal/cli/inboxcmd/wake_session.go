@@ -47,10 +47,9 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 // waitToWake waits until the waiter has woken the session, or the session has ended.
 func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *session.Waiter) error {
 	waitCtx := ctx
-	// If the host limits how long a hook may wait, each new waiter tells the previous one to end.
-	// Catch that request, so that this process is not killed after it has marked mail as delivered
-	// but before it exits to wake the session.
-	if agentHost.Sessions.TimesOut {
+	// A new waiter or the host's plugin may tell this one to end. Catch that request, so that this process is not
+	// killed in the middle of a wake-up: it prints the mail, marks it as delivered, and exits to wake the session.
+	if printsMail := agentHost.Sessions.Notify == nil; printsMail {
 		var stop func()
 		waitCtx, stop = cli.UntilSignal(ctx)
 		defer stop()

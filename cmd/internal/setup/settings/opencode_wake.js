@@ -66,9 +66,9 @@ function wake(screen) {
     let isWaiting = true
     let hasYielded = false
     const yieldToTurn = async () => {
-      if (!(await showsOccupied()) || !isWaiting) return
+      if (!(await showsOccupied()) || !isWaiting || hasYielded) return
       hasYielded = true
-      child.kill()
+      child.kill() // only once, because a second signal would not let it mark the mail that it has printed
     }
     const watch = setInterval(yieldToTurn, pollInterval)
     const text = await mail(screen.options, (started) => (child = started))

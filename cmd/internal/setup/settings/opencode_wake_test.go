@@ -79,7 +79,7 @@ func TestMailWakesTheConversationOfOpencodeAndNoSubagent(t *testing.T) {
 }
 
 // opencodeTurn plays a turn in the terminal of opencode 2, during which mail arrives. Its argument is the outcome of that turn.
-// It prints the mail that the session gets, and whether that has left /undo half a second.
+// It prints how often the waiter was told to end, the mail that the session gets, and whether /undo had half a second before that.
 const opencodeTurn = `
 import { wakeTerminal } from "./plugin.mjs"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -114,6 +114,7 @@ const waiterRuns = () => { try { return process.kill(Number(readFileSync("pid", 
 await until(() => existsSync("pid"))
 status = "running"
 await until(() => !waiterRuns())
+console.log("signals:", Number(readFileSync("signals", "utf8")))
 writeFileSync("mail", "")
 const seen = looks
 await until(() => looks > seen + 2)
@@ -121,12 +122,19 @@ console.log(existsSync("mail") ? "unread" : "read")
 status = "idle"
 `
 
-// Rules: WAKE-4.5
+// Rules: WAKE-4.5, WAKE-4.6
 func TestMailStaysUnreadDuringATurnOfOpencode(t *testing.T) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
 	}
-	const waiter = `echo $$ >new; mv new pid; until rm mail 2>/dev/null; do sleep 0.05; done; echo letter`
+	const waiter = `
+trap 'signals=$((signals + 1))' TERM
+echo $$ >new; mv new pid
+until rm mail 2>/dev/null; do
+  if [ "$signals" ]; then sleep 0.3; sleep 0.3; echo $signals >signals; exit; fi # it is slow to end
+  sleep 0.05
+done
+echo letter`
 	plugin := string(withCommand(opencodeWakeText, []string{"sh", "waiter.sh"}))
 
 	// A turn that has ended well must not wait for /undo, however long that may take.
@@ -141,7 +149,7 @@ func TestMailStaysUnreadDuringATurnOfOpencode(t *testing.T) {
 
 		cmd := exec.CommandContext(t.Context(), "node", "turn.mjs", outcome)
 		cmd.Dir = folder
-		const want = "unread\nletter while idle in time\n"
+		const want = "signals: 1\nunread\nletter while idle in time\n"
 		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want {
 			t.Errorf("after a turn that has %s, got %q (%v), want %q", outcome, out, err, want)
 		}
