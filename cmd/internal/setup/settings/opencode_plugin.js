@@ -163,6 +163,9 @@ async function server({ client, directory }) {
     },
     event: async ({ event: { type, properties } }) => {
       if (type === "session.idle") await endTurn(properties.sessionID)
+      // After a refusal, the turn ends with the tools that still run, and the model does not go on to read their results.
+      const isRefusal = type === "question.rejected" || (type === "permission.replied" && properties.reply === "reject")
+      if (isRefusal) calls.endAll(properties.sessionID)
       if (type !== "message.part.updated") return
       const { part } = properties
       if (part?.state?.status === "error") calls.end(part.sessionID, part.callID) // no hook runs after a failed tool

@@ -25,6 +25,11 @@ const lastMessages = {
   "idle-before-an-answer": { role: "user", time: {} },
   "idle-after-a-refused-tool": { ...answer, finish: "tool-calls" },
 }
+const replies = {
+  "user-permits": { type: "permission.replied", properties: { sessionID, reply: "once" } },
+  "user-refuses": { type: "permission.replied", properties: { sessionID, reply: "reject" } },
+  "user-dismisses": { type: "question.rejected", properties: { sessionID } },
+}
 let step, got
 const hooks = await plugin.server({ directory: process.cwd(), client: { session: {
   get: async () => ({ data: {} }),
@@ -41,6 +46,8 @@ for (const [i, name] of process.argv.slice(2).entries()) {
 
   if (step in lastMessages) {
     await hooks.event({ event: { type: "session.idle", properties: { sessionID } } })
+  } else if (step in replies) {
+    await hooks.event({ event: replies[step] })
   } else if (step === "run") { // the command, which the plugin finds among the arguments
   } else if (step === "slow-begins") {
     await hooks["tool.execute.before"]({ sessionID, callID: "slow" })
@@ -135,6 +142,13 @@ func TestThePluginOfOpencodeLeavesMailWhileAnotherToolRuns(t *testing.T) {
 func TestThePluginOfOpencodeLeavesMailAfterAStoppedTool(t *testing.T) {
 	playOpencode(t, "stored,stopped-tool,tool-about-aborts", "-|-|mail")
 	playOpencode(t, "slow-begins,idle-after-esc,slow-tool-ends,tool", "-|-|-|mail")
+}
+
+// Rules: HOOK-5.4
+func TestThePluginOfOpencodeLeavesMailAfterARefusalBesideARunningTool(t *testing.T) {
+	playOpencode(t, "slow-begins,user-refuses,slow-tool-ends,tool", "-|-|-|mail")
+	playOpencode(t, "slow-begins,user-dismisses,slow-tool-ends,tool", "-|-|-|mail")
+	playOpencode(t, "slow-begins,user-permits,slow-tool-ends", "-|-|mail")
 }
 
 // Rules: HOOK-5.4

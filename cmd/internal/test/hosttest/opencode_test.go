@@ -232,3 +232,25 @@ func (s *session) undoesWithoutLosing(mail string) {
 		r.t.Error("the turn was not undone")
 	}
 }
+
+// A refusal ends the turn, so the model does not read the result of the tool that still runs.
+// Rules: HOOK-5.4
+func TestMailWakesOpencodeAfterARefusalBesideARunningTool(t *testing.T) {
+	t.Parallel()
+	each(t, []agent{opencode{}, opencode2{}}, func(t *testing.T, h agent) {
+		r := newRun(t, h).setUp()
+		r.set(filepath.Join(r.home, ".config", "opencode", "opencode.json"), "permission", object{"bash": object{"*": "allow", "mkdir *": "ask"}})
+		s := r.open(h, "app", "app.opencode")
+		r.waits(1)
+		slow := h.shell(`until [ -e "$HOME/refused" ]; do sleep 0.1; done`)
+		s.expect(step{calls: []call{slow, h.shell("mkdir unwanted")}})
+		s.prompt("A second thought")
+		r.until("opencode asks for permission", s.asks)
+
+		r.tundish("send", s.name, "MAIL-meanwhile")
+		s.pressInDialog("Escape", "the dialog is gone", func() bool { return !s.asks() })
+		r.write(filepath.Join(r.home, "refused"), "")
+		s.reads("MAIL-meanwhile")
+		r.hasOnce(s.last().text(), "MAIL-meanwhile")
+	})
+}
