@@ -24,8 +24,8 @@ func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.Known
 		f.Dialog, f.DialogSince = r.traces.DescribeDialog(s, dialog), r.traces.DialogSince(s, dialog)
 	}
 	usesPlugin := agentHost.Sessions.Activity == nil
-	if usesPlugin && w.Runs { // a plugin's waiter runs only while the session is idle
-		f.Busy = false
+	if usesPlugin && w.Runs { // the plugin knows best, because no hook may run at the end of a turn
+		f.Busy = w.InTurn
 	}
 	if !f.Busy {
 		f.Failure = r.traces.LastFailure(s)

@@ -188,7 +188,7 @@ func (w *Waiter) reviewJobs(ctx context.Context, in *app.Internal) {
 // anything for as long as SEE-4.16 demands, which also bridges the time between a wake-up and its turn.
 func (w *Waiter) observeState(ctx context.Context, in *app.Internal) (state sessionjobs.State, err error) {
 	r, s, now, times := w.registry, w.session, w.hook.Now(), &w.workTimes
-	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true}, now)
+	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true, InTurn: w.InTurn}, now)
 	if reason := rules.Stoppage(facts).Reason; reason != "" && reason != rules.Dialog {
 		return sessionjobs.Unable, nil
 	}

@@ -32,6 +32,7 @@ type wakeFlags struct {
 	process                  int
 	session, transcript, key string
 	plugin                   bool // see hookFlags
+	inTurn                   bool
 }
 
 // Wake returns the command tundish wake.
@@ -92,8 +93,9 @@ session, or when the session is not interactive, as with "claude -p".`,
 	cmd.Flags().StringVar(&flags.transcript, "transcript", "", "the `FILE` in which Codex logs the session")
 	cmd.Flags().StringVar(&flags.key, "key", "", "the `KEY` of the session, if another background process starts this one")
 	cmd.Flags().BoolVar(&flags.plugin, "plugin", false, "leave the mail to a hook that init has installed")
+	cmd.Flags().BoolVar(&flags.inTurn, "in-turn", false, "keep the jobs of a session that is in a turn, and take no mail")
 	cmd.Flags().BoolVar(&flags.direct, "direct", false, "exit 2 for mail and 1 for any failure, as Claude Code expects")
-	for _, name := range []string{"direct", "process", "session", "transcript", "key", "plugin"} {
+	for _, name := range []string{"direct", "process", "session", "transcript", "key", "plugin", "in-turn"} {
 		cmd.Flags().Lookup(name).Hidden = true
 	}
 	return cmd
@@ -115,7 +117,7 @@ func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHoo
 	hook.Waits = waitsIn(env)
 	return &session.WakeHook{
 		Hook: hook, Only: f.only, Program: env.MailCommand(agentHost, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
-		Key: f.key,
+		Key: f.key, InTurn: f.inTurn,
 	}
 }
 

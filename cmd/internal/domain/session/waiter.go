@@ -8,6 +8,7 @@ import (
 // Waiter describes the process that waits for the mail of a session.
 type Waiter struct {
 	Runs, Killed bool
+	InTurn       bool   // a plugin has started it for the length of a turn
 	IsExpected   bool   // the session should have one whenever it is idle
 	IsStuck      bool   // see Health.IsStuck
 	Restarts     bool   // another background process will start it again

@@ -36,6 +36,7 @@ type WaiterInfo struct {
 	Progress session.Progress `json:"progress"`
 	Notices  session.Notices  `json:"notices,omitzero"`
 	Retired  bool             `json:"retired,omitempty"` // it has the environment of another background process, and not of its session
+	InTurn   bool             `json:"in_turn,omitempty"` // see WakeHook
 
 	// Waits reports whether a process waits for mail now.
 	Waits     bool `json:"-"`
@@ -49,7 +50,10 @@ func NewWaiterInfo(s *session.Session) WaiterInfo {
 
 // Waiter returns the facts about the waiter that the rules need.
 func (s WaiterInfo) Waiter() session.Waiter {
-	return session.Waiter{Runs: s.Waits, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only, Error: s.Error, Notices: s.Notices}
+	return session.Waiter{
+		Runs: s.Waits, InTurn: s.InTurn, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only,
+		Error: s.Error, Notices: s.Notices,
+	}
 }
 
 // Health returns the health of the waiter.

@@ -7,9 +7,9 @@ const command = ["tundish"]
 
 // mail resolves to the mail that ended the wait; to nothing when the command failed, or
 // when something else waits for this session.
-function mail(options, started) {
+function mail(flags, options, started) {
   return new Promise((resolve) => {
-    const child = spawn(command[0], command.slice(1), { ...options, stdio: ["ignore", "pipe", "ignore"] })
+    const child = spawn(command[0], [...command.slice(1), ...flags], { ...options, stdio: ["ignore", "pipe", "ignore"] })
     const printed = []
     child.once("error", () => resolve(""))
     child.once("close", () => resolve(Buffer.concat(printed).toString("utf8").trim()))
@@ -25,6 +25,11 @@ const pollInterval = 200 // milliseconds
 // /undo first stops the turn, and then removes all that follows its prompt. That would include mail that was sent in between.
 const undoTime = 3000 // milliseconds
 
+// What a waiter prints counts as read. So the one that runs during a turn only keeps the session open and renews its
+// leases. The mail stays unread until plugins/tundish.js can give it to the model.
+const idleWaiter = { flags: [] }
+const turnWaiter = { flags: ["--in-turn"] }
+
 // wake waits for mail until the function that it returns is called. screen hides the version of opencode:
 //   options          for starting the command
 //   shown()          the id of the session on the screen; "" on the home screen, and undefined on any other
@@ -35,6 +40,7 @@ const undoTime = 3000 // milliseconds
 //   prompt(id, text)
 function wake(screen) {
   let over = false
+  let isSending = false
   let child
   const parents = new Map() // by the id of the session
   const lastSeenBusy = new Map() // likewise
@@ -57,26 +63,30 @@ function wake(screen) {
     return Boolean(shown) && isOccupied(await conversationOf(shown).catch(() => shown))
   }
 
-  // mailWhileIdle resolves to the mail, or to "" if the wait must begin again. What the command prints counts as read, so
-  // it does not run during a turn. The mail then stays unread until plugins/tundish.js can give it to the model.
-  const mailWhileIdle = async () => {
-    while (!over && (await showsOccupied())) await pause(pollInterval)
-    if (over) return ""
+  // neededWaiter resolves to undefined while an idle session has yet to get the last mail.
+  const neededWaiter = async () => {
+    if (await showsOccupied()) return turnWaiter
+    return isSending ? undefined : idleWaiter
+  }
 
+  // run runs a waiter for as long as it is needed. It resolves to the mail, or to "" if the wait must begin again.
+  const run = async (waiter) => {
+    const isNeeded = async () => (await neededWaiter()) === waiter
     let isWaiting = true
     let hasYielded = false
-    const yieldToTurn = async () => {
-      if (!(await showsOccupied()) || !isWaiting || hasYielded) return
+    const yieldToOther = async () => {
+      if ((await isNeeded()) || !isWaiting || hasYielded) return
       hasYielded = true
       child.kill() // only once, because a second signal would not let it mark the mail that it has printed
     }
-    const watch = setInterval(yieldToTurn, pollInterval)
-    const text = await mail(screen.options, (started) => (child = started))
+    const watch = setInterval(yieldToOther, pollInterval)
+    const text = await mail(waiter.flags, screen.options, (started) => (child = started))
     clearInterval(watch)
     isWaiting = false
 
-    const hasFailed = text === "" && !hasYielded && !over
-    if (hasFailed) await pause(30_000)
+    const hasFailed = text === "" && !hasYielded
+    const retryAt = performance.now() + 30_000
+    while (hasFailed && !over && performance.now() < retryAt && (await isNeeded())) await pause(pollInterval)
     return text
   }
 
@@ -92,12 +102,18 @@ function wake(screen) {
     }
   }
   const send = async (text) => screen.prompt(await recipient(), text)
+  const deliver = async (text) => {
+    isSending = true
+    for (let sent = false; !sent && !over; ) {
+      sent = await send(text).then(() => true, () => pause(1000))
+    }
+    isSending = false
+  }
   const wait = async () => {
     while (!over) {
-      const text = await mailWhileIdle()
-      for (let sent = text === ""; !sent && !over; ) {
-        sent = await send(text).then(() => true, () => pause(1000))
-      }
+      const waiter = await neededWaiter()
+      const text = waiter && !over ? await run(waiter) : await pause(pollInterval)
+      if (text) deliver(text) // in opencode 1, that lasts for the whole turn, which needs its waiter
     }
   }
 

@@ -53,7 +53,7 @@ func TestMailWakesTheConversationOfOpencodeAndNoSubagent(t *testing.T) {
 		t.Skip("node is not installed")
 	}
 	folder := t.TempDir()
-	plugin := withCommand(opencodeWakeText, []string{"sh", "-c", "mkdir $PPID && echo letter || echo next"})
+	plugin := withCommand(opencodeWakeText, []string{"sh", "-c", `[ "$1" = --in-turn ] && exec sleep 600; mkdir $PPID && echo letter || echo next`, "sh"})
 	for name, text := range map[string][]byte{"plugin.mjs": plugin, "screen.mjs": []byte(opencodeScreen)} {
 		if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
 			t.Fatal(err)
@@ -128,6 +128,7 @@ func TestMailStaysUnreadDuringATurnOfOpencode(t *testing.T) {
 		t.Skip("node is not installed")
 	}
 	const waiter = `
+[ "$1" = --in-turn ] && exec sleep 600
 trap 'signals=$((signals + 1))' TERM
 echo $$ >new; mv new pid
 until rm mail 2>/dev/null; do
@@ -152,6 +153,68 @@ echo letter`
 		const want = "signals: 1\nunread\nletter while idle in time\n"
 		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want {
 			t.Errorf("after a turn that has %s, got %q (%v), want %q", outcome, out, err, want)
+		}
+	}
+}
+
+// opencodeLongTurn plays the terminal of the version of opencode that its argument names. The user begins one turn, and mail
+// begins another. Each lasts until the waiter for turns has started. In version 1, a prompt returns only after its turn.
+const opencodeLongTurn = `
+import plugin, { wakeTerminal } from "./plugin.mjs"
+import { existsSync, rmSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
+
+let isBusy, stop
+async function turn(cause) {
+  isBusy = true
+  const patience = 6000 // steps rather than a time, so that a stalled machine does not use it up
+  for (let step = 0; step < patience && !existsSync("renews"); step++) await sleep(10)
+  console.log(cause, existsSync("renews") ? "has a waiter" : "has none")
+  rmSync("renews", { force: true })
+  isBusy = false
+  if (cause === "letter") stop()
+  return {}
+}
+
+turn("prompt")
+if (process.argv[2] === "1") {
+  await plugin.tui({
+    lifecycle: { onDispose: (handler) => (stop = handler) },
+    route: { current: { name: "session", params: { sessionID: "main" } } },
+    state: { session: { status: () => ({ type: isBusy ? "busy" : "idle" }), messages: () => [{ role: "user" }, { time: { completed: 1 } }] } },
+    client: { session: { get: async () => ({ data: {} }), prompt: ({ parts }) => turn(parts[0].text) } },
+  })
+} else {
+  stop = wakeTerminal({
+    location: { directory: process.cwd() },
+    ui: { router: { current: () => ({ type: "session", sessionID: "main" }) } },
+    data: { session: { message: { list: () => [{ outcome: "succeeded" }] }, status: () => (isBusy ? "running" : "idle") } },
+    client: { session: { get: async () => ({}), prompt: async ({ text }) => void turn(text) } },
+  })
+}
+`
+
+// Rules: WAKE-4.5, JOB-2.1
+func TestEveryTurnOfOpencodeHasAWaiter(t *testing.T) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skip("node is not installed")
+	}
+	const waiter = `if [ "$1" = --in-turn ]; then : >renews; exec sleep 600; fi; echo letter`
+	plugin := string(withCommand(opencodeWakeText, []string{"sh", "waiter.sh"}))
+
+	for _, version := range []string{"1", "2"} {
+		folder := t.TempDir()
+		for name, text := range map[string]string{"plugin.mjs": plugin, "turn.mjs": opencodeLongTurn, "waiter.sh": waiter} {
+			if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		cmd := exec.CommandContext(t.Context(), "node", "turn.mjs", version)
+		cmd.Dir = folder
+		const want = "prompt has a waiter\nletter has a waiter\n"
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want {
+			t.Errorf("in version %s, got %q (%v), want %q", version, out, err, want)
 		}
 	}
 }
