@@ -70,8 +70,8 @@ func testFailures(t *testing.T, f Factory) {
 
 // Rules: ACK-4.3, ACK-4.4
 func testHistory(t *testing.T, f Factory) {
-	// Each letter adds an error, a postponement or a lost lease. A space ends the round.
-	const events = "ppeeeeeelpp p  peeeeeee e e e e e e"
+	// Each letter adds an error, a postponement or a lost lease. A slash ends the round.
+	const events = "ppeeeeeelpp/p//peeeeeee/e/e/e/e/e/e"
 	kinds := map[rune]inbox.FailureKind{'e': inbox.FailedWithError, 'p': inbox.Postponed, 'l': inbox.LeaseLost}
 
 	s := newSite(t, f)
@@ -84,7 +84,7 @@ func testHistory(t *testing.T, f Factory) {
 
 	for i, event := range events {
 		s.updateAndCheck(func(w storage.Writer) {
-			if event == ' ' {
+			if event == '/' {
 				done(w.EndRound("s", []int64{3}))
 				for j := range history {
 					history[j].RoundEnded = true

@@ -92,11 +92,11 @@ func (h *history) claim() {
 				return err
 			}
 
-			switch {
+			switch choice := h.random.IntN(4); {
 			case !there || acked:
-			case h.random.IntN(2) == 0:
+			case choice < 2:
 				err = w.PutAck(inbox.Ack{Subscription: "s", Item: id, Owner: "w", At: 1, Note: h.text(goneMark)})
-			case h.random.IntN(2) == 0:
+			case choice == 2:
 				err = w.AddFailure(inbox.Lease{Subscription: "s", Item: id}.Failure(h.text(goneMark), 1))
 			default:
 				err = w.MarkShown("s", "w", []int64{id})

@@ -84,21 +84,25 @@ session, or when the session is not interactive, as with "claude -p".`,
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&flags.as, "as", "", "use the name `WHO` for sessions that have none of their own")
-	cmd.Flags().BoolVar(&flags.auto, "auto", false, "name each session after its worktree and its host")
-	cmd.Flags().StringVar(&flags.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
-	cmd.Flags().StringArrayVar(&flags.only, "only", nil, "wake only for items of the subscription `NAME`; repeatable")
-	cmd.Flags().IntVar(&flags.process, "process", 0, "the `ID` of the host's process")
-	cmd.Flags().StringVar(&flags.session, "session", "", "the host's `ID` of the session")
-	cmd.Flags().StringVar(&flags.transcript, "transcript", "", "the `FILE` in which Codex logs the session")
-	cmd.Flags().StringVar(&flags.key, "key", "", "the `KEY` of the session, if another background process starts this one")
-	cmd.Flags().BoolVar(&flags.plugin, "plugin", false, "leave the mail to a hook that init has installed")
-	cmd.Flags().BoolVar(&flags.inTurn, "in-turn", false, "keep the jobs of a session that is in a turn, and take no mail")
-	cmd.Flags().BoolVar(&flags.direct, "direct", false, "exit 2 for mail and 1 for any failure, as Claude Code expects")
+	flags.addTo(cmd)
+	return cmd
+}
+
+func (f *wakeFlags) addTo(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.as, "as", "", "use the name `WHO` for sessions that have none of their own")
+	cmd.Flags().BoolVar(&f.auto, "auto", false, "name each session after its worktree and its host")
+	cmd.Flags().StringVar(&f.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
+	cmd.Flags().StringArrayVar(&f.only, "only", nil, "wake only for items of the subscription `NAME`; repeatable")
+	cmd.Flags().IntVar(&f.process, "process", 0, "the `ID` of the host's process")
+	cmd.Flags().StringVar(&f.session, "session", "", "the host's `ID` of the session")
+	cmd.Flags().StringVar(&f.transcript, "transcript", "", "the `FILE` in which Codex logs the session")
+	cmd.Flags().StringVar(&f.key, "key", "", "the `KEY` of the session, if another background process starts this one")
+	cmd.Flags().BoolVar(&f.plugin, "plugin", false, "leave the mail to a hook that init has installed")
+	cmd.Flags().BoolVar(&f.inTurn, "in-turn", false, "keep the jobs of a session that is in a turn, and take no mail")
+	cmd.Flags().BoolVar(&f.direct, "direct", false, "exit 2 for mail and 1 for any failure, as Claude Code expects")
 	for _, name := range []string{"direct", "process", "session", "transcript", "key", "plugin", "in-turn"} {
 		cmd.Flags().Lookup(name).Hidden = true
 	}
-	return cmd
 }
 
 func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHook {
