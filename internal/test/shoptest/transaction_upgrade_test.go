@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,6 +33,14 @@ func unpackReleased(t *testing.T, archive string) (folder string) {
 	return filepath.Join(top, "data")
 }
 
+// wantOnlyTheMigrationLogged fails unless the log has one line, which names the copy of the old file.
+func (s *shop) wantOnlyTheMigrationLogged(t *testing.T) {
+	t.Helper()
+	if log := s.log.String(); strings.Count(log, "\n") != 1 || !strings.Contains(log, "the old one is kept in") {
+		t.Errorf("the log has:\n%s", log)
+	}
+}
+
 // Rules: STO-6.7
 func TestRowsOfAReleaseAreMovedOnce(t *testing.T) {
 	folder := releasedShop(t)
@@ -43,7 +52,7 @@ func TestRowsOfAReleaseAreMovedOnce(t *testing.T) {
 		equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4 5 7")
 		equal(t, "the scheduled order", must(s.JobByKey(t.Context(), "orders", "6")).State("shipping"), tundish.JobWaiting)
 		equal(t, "rows left", s.rows(), 0)
-		equal(t, "the log", s.log.String(), "")
+		s.wantOnlyTheMigrationLogged(t)
 	})
 }
 
@@ -63,7 +72,7 @@ func TestTwoInboxesThatAReleaseHasNamedAlikeAreToldApart(t *testing.T) {
 
 		equal(t, "the shop's orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4 5 7")
 		equal(t, "the other's orders", payloadsOf(billing.Inbox, "orders"), "1 2 3 8")
-		equal(t, "the shop's log", s.log.String(), "")
+		s.wantOnlyTheMigrationLogged(t)
 		equal(t, "the other's warnings", billing.warnings("takes a new name"), 1)
 	})
 }
@@ -109,7 +118,7 @@ func TestInboxOfAReleaseKeepsItsIdentity(t *testing.T) {
 		equal(t, "names in the rows", names, 1)
 		equal(t, "registered inboxes", registered, 1)
 		equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4")
-		equal(t, "the log", s.log.String(), "")
+		s.wantOnlyTheMigrationLogged(t)
 	})
 }
 
