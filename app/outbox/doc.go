@@ -23,8 +23,11 @@
 //
 //   - [Ambiguous]: the prompt may have arrived
 //   - [Transient]: nothing was sent, because the receiver is not available
-//   - [RetryAfter]: the same, and the receiver asks for a pause
-//   - [Pointless]: the receiver would refuse the prompt every time
+//   - [RetryAfter]: send the prompt again after a pause
+//   - [Park]: give it up at once, because no further attempt can succeed
+//
+// RetryAfter and Park are the same marks as those of package tundish. After a timeout or a
+// broken connection they leave the outcome unknown, so they never cause a second copy.
 //
 // An unmarked error means that the prompt did not arrive. It is then sent again, by
 // default up to five times in all.

@@ -111,7 +111,7 @@ func startAgent() *agent {
 func (a *agent) send(ctx context.Context, _, _ string, e outbox.Entry) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, a.URL, strings.NewReader(e.Text))
 	if err != nil {
-		return outbox.Pointless(err)
+		return outbox.Park(err)
 	}
 	request.Header.Set("Idempotency-Key", e.ID)
 	answer, err := a.client.Do(request)
@@ -127,7 +127,7 @@ func (a *agent) send(ctx context.Context, _, _ string, e outbox.Entry) error {
 	case answer.StatusCode >= 500:
 		return outbox.Ambiguous(errors.New(answer.Status))
 	}
-	return outbox.Pointless(errors.New(answer.Status))
+	return outbox.Park(errors.New(answer.Status))
 }
 
 // has is the Verifier.

@@ -116,18 +116,28 @@ func Transient(err error) error { return outbox.Transient(err) }
 // deciding about an earlier attempt.
 func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(err) }
 
-// RetryAfter marks err to say that nothing was sent, and that the receiver has asked for a pause.
-// The pause is capped at one hour.
+// RetryAfter marks err, which may be nil, to ask for a pause before the next send. The pause is capped at one hour,
+// and counts toward MaxTransientFailures instead of MaxAttempts. If err is a timeout or a broken connection, or the
+// deliverer's context has ended, the entry is verified first, unless err is also marked with [Transient].
+//
+// It is the same mark as RetryAfter of package tundish, so a job's handler can return it too.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
-// Pointless marks err as a permanent refusal: the receiver would refuse the entry every time.
+// Park marks err, which may be nil, to give an entry up at once. The entry goes to [StatusError], where it waits for
+// a person, and its workspace is not parked. If err is a timeout or a broken connection, or the deliverer's context has
+// ended, the outcome is unknown instead, as after [Ambiguous].
+//
+// It is the same mark as Park of package tundish, so a job's handler can return it too.
+func Park(err error) error { return &domain.ParkError{Err: err} }
+
+// Pointless is [Park] for a refusal that the receiver has certainly given, whatever kind of error err is.
 func Pointless(err error) error { return outbox.Pointless(err) }
 
 // Deliverer delivers one entry. Its context ends after DeliveryTimeout, and does not end with the
 // context of Accept or Run.
 //
 // A nil error means delivered. An error can be marked with [Ambiguous], [Transient], [RetryAfter],
-// [PriorAttemptPending] or [Pointless].
+// [PriorAttemptPending], [Park] or [Pointless].
 //
 // An unmarked error counts as an unknown outcome if it is a timeout, a broken connection or a
 // cancellation, or if the context has already ended. It counts as transient if no connection could

@@ -71,30 +71,19 @@ func (e *PriorAttemptPendingError) Unwrap() error { return e.Err }
 func PriorAttemptPending(err error) error { return &PriorAttemptPendingError{err} }
 
 // PointlessError marks a permanent refusal: the receiver would refuse the entry every time.
-type PointlessError struct{ Err error }
-
-func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
-
-// Unwrap returns the cause.
-func (e *PointlessError) Unwrap() error { return e.Err }
+type PointlessError = domain.PointlessError
 
 // Pointless marks err as a PointlessError.
-func Pointless(err error) error { return &PointlessError{err} }
+func Pointless(err error) error { return &PointlessError{Err: err} }
 
-// RetryAfterError carries the pause that the receiver has asked for, which is capped at
-// MaxRetryAfter. Without another mark, it counts as a TransientDeliveryError.
-type RetryAfterError struct {
-	Err   error
-	After time.Duration
-}
-
-func (e *RetryAfterError) Error() string { return messageOr(e.Err, "the receiver asked for time") }
-
-// Unwrap returns the cause.
-func (e *RetryAfterError) Unwrap() error { return e.Err }
+// RetryAfterError carries the pause before the next send, which is capped at MaxRetryAfter. Without another mark,
+// it counts as a TransientDeliveryError.
+type RetryAfterError = domain.RetryAfterError
 
 // RetryAfter marks err as a RetryAfterError.
-func RetryAfter(err error, after time.Duration) error { return &RetryAfterError{err, after} }
+func RetryAfter(err error, after time.Duration) error {
+	return &RetryAfterError{Err: err, After: after}
+}
 
 func messageOr(err error, otherwise string) string {
 	if err == nil {
@@ -118,27 +107,33 @@ func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 		return Delivered, 0
 	}
 
-	wait, asked := errors.AsType[*RetryAfterError](err)
-	if asked {
-		after = max(0, min(wait.After, MaxRetryAfter))
-	}
-
-	if _, ok := errors.AsType[*AmbiguousError](err); ok {
+	marks := domain.MarksOf(err)
+	after = max(0, min(marks.Pause, MaxRetryAfter))
+	switch {
+	case has[*AmbiguousError](err):
 		return UnknownOutcome, after
-	}
-	if _, ok := errors.AsType[*PriorAttemptPendingError](err); ok {
+	case has[*PriorAttemptPendingError](err):
 		return PriorPending, after
-	}
-	if _, ok := errors.AsType[*TransientDeliveryError](err); ok {
+	case has[*domain.ParkError](err):
+		return PointlessOutcome, after
+	case has[*TransientDeliveryError](err), marks.Postpones:
 		return TransientOutcome, after
-	}
-	if _, ok := errors.AsType[*PointlessError](err); ok {
+	case marks.GivesUp:
 		return PointlessOutcome, after
 	}
-	if asked {
-		return TransientOutcome, after
-	}
 	return Definitive, 0
+}
+
+// TellsOfArrival reports whether a deliverer's result says what has become of the send. Park and RetryAfter only say
+// what to do next, so they cannot vouch for a send that was interrupted (OUT-15.18).
+func TellsOfArrival(err error) bool {
+	return err == nil || has[*AmbiguousError](err) || has[*PriorAttemptPendingError](err) ||
+		has[*TransientDeliveryError](err) || has[*PointlessError](err)
+}
+
+func has[Mark error](err error) bool {
+	_, ok := errors.AsType[Mark](err)
+	return ok
 }
 
 // Verdict is the result of a verification.

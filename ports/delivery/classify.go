@@ -14,9 +14,9 @@ import (
 // Classify marks a network error as transient or ambiguous, so that deliverers can return such
 // errors as they are (OUT-15). A failure to connect is transient. A timeout, a broken connection or
 // a cancelled context is ambiguous, because the receiver may have the entry. Other errors, and
-// those that are already marked, are returned unchanged.
+// those whose marks already say whether the entry has arrived, are returned unchanged.
 func Classify(err error) error {
-	if outcome, _ := outbox.OutcomeOf(err); outcome != outbox.Definitive {
+	if outbox.TellsOfArrival(err) {
 		return err
 	}
 	switch {

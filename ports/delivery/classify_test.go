@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
@@ -55,7 +56,12 @@ func TestClassifyGivesEachNetworkErrorItsOutcome(t *testing.T) {
 		"marked transient":           {outbox.Transient(context.DeadlineExceeded), outbox.TransientOutcome},
 		"marked prior":               {outbox.PriorAttemptPending(io.EOF), outbox.PriorPending},
 		"marked ambiguous":           {outbox.Ambiguous(op("dial", syscall.ECONNREFUSED)), outbox.UnknownOutcome},
-		"the receiver asks for time": {outbox.RetryAfter(io.EOF, time.Minute), outbox.TransientOutcome},
+		"the receiver asks for time": {outbox.RetryAfter(errors.New("429"), time.Minute), outbox.TransientOutcome},
+		"postponed after a cut":      {outbox.RetryAfter(io.EOF, time.Minute), outbox.UnknownOutcome},
+		"postponed, and not sent":    {outbox.Transient(outbox.RetryAfter(io.EOF, time.Minute)), outbox.TransientOutcome},
+		"parked":                     {&domain.ParkError{}, outbox.PointlessOutcome},
+		"parked after a cut":         {&domain.ParkError{Err: io.EOF}, outbox.UnknownOutcome},
+		"parked, as nobody listens":  {&domain.ParkError{Err: op("dial", syscall.ECONNREFUSED)}, outbox.PointlessOutcome},
 	} {
 		if got, _ := outbox.OutcomeOf(Classify(c.err)); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)

@@ -1,0 +1,65 @@
+package domain
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"time"
+)
+
+// A job's handler and a prompt's deliverer mark an error by wrapping it in one of the types below. Both kinds of
+// worker understand all of them (LIB-7.2).
+
+// ParkError asks the worker to give up at once, and to keep the job or the prompt for a person.
+type ParkError struct{ Err error }
+
+func (e *ParkError) Error() string { return messageOr(e.Err, "parked by its handler") }
+
+// Unwrap returns the cause.
+func (e *ParkError) Unwrap() error { return e.Err }
+
+// PointlessError is a ParkError that also reports an answer: the receiver has refused, and would do so every time.
+type PointlessError struct{ Err error }
+
+func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
+
+// Unwrap returns the cause.
+func (e *PointlessError) Unwrap() error { return e.Err }
+
+// RetryAfterError asks the worker to try again after a pause, without using up an attempt.
+type RetryAfterError struct {
+	Err   error
+	After time.Duration
+}
+
+func (e *RetryAfterError) Error() string {
+	return messageOr(e.Err, fmt.Sprintf("retry after %.0f s", max(1, math.Ceil(e.After.Seconds()))))
+}
+
+// Unwrap returns the cause.
+func (e *RetryAfterError) Unwrap() error { return e.Err }
+
+func messageOr(err error, otherwise string) string {
+	if err == nil {
+		return otherwise
+	}
+	return err.Error()
+}
+
+// Marks says what an error asks of a worker. At most one of GivesUp and Postpones is set.
+type Marks struct {
+	GivesUp   bool
+	Postpones bool
+	Pause     time.Duration // of a RetryAfterError, even if another mark has precedence
+}
+
+// MarksOf finds the marks of an error, however they are wrapped or joined. Giving up has precedence.
+func MarksOf(err error) Marks {
+	_, isParked := errors.AsType[*ParkError](err)
+	_, isPointless := errors.AsType[*PointlessError](err)
+	marks := Marks{GivesUp: isParked || isPointless}
+	if retry, ok := errors.AsType[*RetryAfterError](err); ok {
+		marks.Postpones, marks.Pause = !marks.GivesUp, retry.After
+	}
+	return marks
+}
