@@ -1,5 +1,5 @@
-// Package periodic decides when the runs of a periodic job are published (LIB-12). All times are Unix
-// seconds.
+// Package periodic decides when the runs of a periodic job are published, and whether the next one can be
+// expected (LIB-12). All times are Unix seconds.
 //
 // No guide shows this package, so any release may change it.
 package periodic

@@ -40,7 +40,9 @@ unpark makes them deliverable again.
 
 --scheduled lists items to be published later, soonest first. A terminal gets
 a table with local times. In the JSON lines, "scheduled" is the number to pass
-to unschedule, and "at" is the time in Unix seconds.`,
+to unschedule, and "at" is the time in Unix seconds. The periodic jobs of Go
+programs follow with their next runs: in a second table on a terminal, and
+otherwise on standard error.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
@@ -60,10 +62,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 			notesCut := !cmd.Flags().Changed("limit") && !isNoteParsed(env)
 			return env.ReadInbox(cmd.Context(), func(in *app.Internal) error {
 				if flags.scheduled {
-					if notesCut {
-						defer noteIfMoreScheduled(cmd.Context(), env, in, request)
-					}
-					return listScheduled(cmd.Context(), env, in, request)
+					return listScheduled(cmd.Context(), env, in, request, notesCut)
 				}
 				if len(args) == 0 && !flags.selectsItems() {
 					noteIdleFlags(env, cmd)
@@ -80,7 +79,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
 	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
-	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
+	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later, and periodic jobs")
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, even on a terminal")
 	return cmd

@@ -191,10 +191,3 @@ func (t *jobTable) table(namesSubscription bool) cli.Table {
 	}
 	return table
 }
-
-// noteIfMoreScheduled notes that --limit has left out scheduled items.
-func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Internal, request app.List) {
-	if waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit+1); err == nil && int64(len(waiting)) > request.Limit {
-		noteCutList(env, "next", request.Limit)
-	}
-}

@@ -67,29 +67,91 @@ func DescribeTimes(ctx context.Context, env *cli.Env, in *app.Internal, release,
 	return text
 }
 
-// listScheduled prints the scheduled items, the soonest first (TIME-9).
-func listScheduled(ctx context.Context, env *cli.Env, in *app.Internal, request app.List) error {
+// listScheduled prints the scheduled items and the periodic jobs, the soonest first (TIME-9). If notesCut is set, it
+// says when the limit has left some out.
+func listScheduled(ctx context.Context, env *cli.Env, in *app.Internal, request app.List, notesCut bool) error {
 	waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit)
 	if err != nil {
 		return err
 	}
-
-	if env.Tabular() {
-		if len(waiting) == 0 && request.Limit != 0 && !env.Absent(ctx) {
-			env.Note("there are no scheduled items to list")
-		}
-		now, err := in.Now(ctx)
-		if err == nil {
-			env.PrintTable(scheduledTable(waiting, time.Unix(now, 0)))
-		}
+	periodic, err := in.ListPeriodic(ctx, request.Queue)
+	if err != nil {
 		return err
 	}
+
+	hasMorePeriodic := request.Limit >= 0 && int64(len(periodic)) > request.Limit
+	if hasMorePeriodic {
+		periodic = periodic[:request.Limit]
+	}
+	if env.Tabular() && len(waiting)+len(periodic) == 0 && request.Limit != 0 && !env.Absent(ctx) {
+		env.Note("there are no scheduled items to list")
+	}
+
+	now := time.Unix(in.Time().Unix(), 0)
+	if env.Tabular() {
+		printScheduledTables(env, waiting, periodic, now)
+	} else if err := printScheduledLines(env, waiting, periodic, now); err != nil {
+		return err
+	}
+
+	if notesCut && (hasMorePeriodic || hasMoreScheduled(ctx, in, request)) {
+		noteCutList(env, "next", request.Limit)
+	}
+	return nil
+}
+
+// hasMoreScheduled reports whether --limit has left out scheduled items. It returns false after an error.
+func hasMoreScheduled(ctx context.Context, in *app.Internal, request app.List) bool {
+	waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit+1)
+	return err == nil && int64(len(waiting)) > request.Limit
+}
+
+// printScheduledLines prints the list for a program. Scripts count those lines and pass their numbers to unschedule, so
+// periodic jobs are only notes (TIME-9.5).
+func printScheduledLines(env *cli.Env, waiting []inbox.Scheduled, periodic []app.PeriodicJob, now time.Time) error {
 	for _, m := range waiting {
 		if err := env.PrintRaw(app.ScheduledJSON(m)); err != nil {
 			return err
 		}
 	}
+	if isNoteParsed(env) {
+		return nil
+	}
+
+	_ = env.Flush() // so that the notes follow the list; the command's last flush reports an error
+	for _, job := range periodic {
+		if job.IsExpected {
+			env.Note("the periodic job %q of the queue %q runs next at %s", job.Key, job.Queue, humanize.Moment(job.At, now))
+		} else {
+			env.Note("the periodic job %q of the queue %q may have stopped. %s", job.Key, job.Queue, service.ExplainPeriodic(job, now))
+		}
+	}
 	return nil
+}
+
+func printScheduledTables(env *cli.Env, waiting []inbox.Scheduled, periodic []app.PeriodicJob, now time.Time) {
+	env.PrintTable(scheduledTable(waiting, now))
+	if len(waiting) > 0 && len(periodic) > 0 {
+		env.Print("\n")
+	}
+	env.PrintTable(periodicTable(periodic, now))
+}
+
+func periodicTable(periodic []app.PeriodicJob, now time.Time) cli.Table {
+	t := cli.Table{Head: []string{"PERIODIC JOB", "QUEUE", "NEXT RUN", "LAST RUN"}}
+	for _, job := range periodic {
+		next, last := humanize.Moment(job.At, now), "never"
+		var notes []string
+		if !job.IsExpected {
+			next, notes = "unknown", []string{service.ExplainPeriodic(job, now)}
+		}
+		if job.PublishedAt != 0 {
+			last = humanize.Distance(job.PublishedAt, now.Unix())
+		}
+		t.Rows = append(t.Rows, []string{domain.Escape(job.Key), domain.Escape(job.Queue), next, last})
+		t.Notes = append(t.Notes, notes)
+	}
+	return t
 }
 
 func scheduledTable(waiting []inbox.Scheduled, now time.Time) cli.Table {

@@ -1,0 +1,66 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/periodic"
+)
+
+// PeriodicJob describes a schedule of [Inbox.PublishEvery]. Its times are Unix seconds.
+type PeriodicJob struct {
+	Queue string `json:"queue"`
+	Key   string `json:"key"`
+	At    int64  `json:"at"` // when the next run is due
+	// IsExpected is false if that run is more than a minute late, or if no program has confirmed the schedule for two
+	// hours. The run then comes only once a program calls PublishEvery again.
+	IsExpected  bool  `json:"expected"`
+	PublishedAt int64 `json:"published_at,omitempty"` // when the last run was published; 0 if none was
+	SeenAt      int64 `json:"seen_at"`                // when a program last confirmed the schedule, as a running call does every hour
+}
+
+// ListPeriodic returns the periodic jobs of a queue, or of all queues if it is empty, the next one first. It leaves
+// out schedules that have ended, and those that no program has confirmed for 30 days (LIB-12.10).
+func (in *Inbox) ListPeriodic(ctx context.Context, queue string) ([]PeriodicJob, error) {
+	var listed []PeriodicJob
+	err := in.store.View(ctx, func(r txn.Reader) error {
+		states, err := r.States(periodic.StatePrefix)
+		if err != nil {
+			return err
+		}
+
+		listed = nil
+		now := in.now()
+		for _, state := range states {
+			record, _ := decodePeriodic(state.Data) // a damaged record has no next run
+			if !record.IsListed(now) || queue != "" && record.Queue != queue {
+				continue
+			}
+			listed = append(listed, PeriodicJob{
+				Queue: record.Queue, Key: record.Key, At: record.Due, IsExpected: record.IsExpected(now),
+				PublishedAt: record.PublishedAt, SeenAt: record.SeenAt,
+			})
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	slices.SortFunc(listed, func(a, b PeriodicJob) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.Key, b.Key))
+	})
+	return listed, nil
+}
+
+// decodePeriodic returns the record in a periodic job's state. It returns the zero record if the data is missing or
+// damaged.
+func decodePeriodic(data []byte) (record periodic.Record, ok bool) {
+	if err := json.Unmarshal(data, &record); err != nil {
+		return periodic.Record{}, false
+	}
+	return record, true
+}
