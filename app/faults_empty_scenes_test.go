@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"cmp"
+	"io"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
@@ -10,7 +11,7 @@ import (
 
 // This file has the cases of faultScenes that begin with an empty database, such as imports.
 
-// fullExport has each kind of line, and each kind of claim.
+// fullExport has each kind of line of version 3, and each kind of claim.
 const fullExport = `{"type":"header","format":"tundish-export","version":3,"last_item":3,"last_pull":1,"last_scheduled":1}
 {"type":"subscription","name":"s","rules":{"queue":"q","select":"since_last_read","consume":"on_ack","share":"one","lease":9,"max_attempts":1,"start":"all","order_by_key":true},"bindings":[{"subscriber":"w"}],"paused":true}
 {"type":"subscription","name":"news","rules":{"queue":"q","select":"since_last_read","consume":"on_ack","share":"all","lease":9,"max_attempts":1,"start":"all"},"bindings":[{"subscriber":"w"}]}
@@ -40,6 +41,13 @@ func emptyCases() []useCase {
 		succeeds("Import", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(fullExport))) }),
 		succeeds("Import of an item", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(exportOfAnItem))) }),
 		succeeds("Import of a schedule", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(exportWithASchedule))) }),
+		succeeds("Import and Export of version 4", func(c caller) error {
+			text := exportWith(withUnfilteredWorker(jobsLine), doneJobLine(1, history), namedJob)
+			if _, err := c.Import(c.ctx, strings.NewReader(text)); err != nil {
+				return err
+			}
+			return errorOf(c.Export(c.ctx, app.Export{}, io.Discard))
+		}),
 		succeeds("ImportItems", func(c caller) error { return errorOf(c.ImportItems(c.ctx, strings.NewReader(fullExport))) }),
 		succeeds("Subscribe in order", func(c caller) error { return c.setRules("s", ordered(rules(leasing))) }),
 		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Internal, 0, "- [ ] one\n") }),

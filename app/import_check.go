@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -54,13 +55,15 @@ func (p *exportParser) parseSubscription(text []byte) error {
 		return malformed("a number is out of range")
 	case furthest > p.maxItemID: // later items would be skipped
 		return malformed("a position is ahead of the last item, %d", p.maxItemID)
-	case line.Paused && p.version <= limitsVersion:
+	case line.Paused && p.version < pausesVersion:
 		return malformed("an export of version %d has no pauses", p.version)
 	case line.Paused && !jobs.CanPause(rules):
 		return malformed("the subscription %s is paused, although it has no jobs", line.Name)
+	case line.HasUnfilteredWorker && p.version < historyVersion:
+		return malformed("an export of version %d has no unfiltered workers", p.version)
 	}
 	sub.Paused = line.Paused
-	return p.sink.subscription(sub, bindings)
+	return p.sink.subscription(importedSubscription{Subscription: sub, bindings: bindings, hasUnfilteredWorker: line.HasUnfilteredWorker})
 }
 
 func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
@@ -86,7 +89,7 @@ func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
 	if err := p.checkClaims(line); err != nil {
 		return err
 	}
-	if err := p.checkFailures(line); err != nil {
+	if line.Failures, err = p.parseFailures(line); err != nil {
 		return err
 	}
 	return p.sink.item(ctx, line)
@@ -217,7 +220,7 @@ func (p *exportParser) parseLimit(text []byte) error {
 		return err
 	}
 	switch {
-	case p.version == plainVersion:
+	case p.version < limitsVersion:
 		return malformed("an export of version %d has no limits", p.version)
 	case line.Queue == "" || line.Owner == "":
 		return malformed("there is no queue, or no owner")
@@ -227,18 +230,22 @@ func (p *exportParser) parseLimit(text []byte) error {
 	return p.sink.limit(line.QueueLimit)
 }
 
-// checkFailures validates and cleans the failures of an item, and sets the fields that an export lacks.
-func (p *exportParser) checkFailures(line itemLine) error {
-	for i, f := range line.Failures {
-		at := slices.IndexFunc(line.Leases, func(l inbox.Lease) bool { return l.Subscription == f.Subscription })
-		switch {
-		case p.version == plainVersion:
-			return malformed("an export of version %d has no failures", p.version)
-		case at < 0:
-			return malformed("there is a failure in the subscription %q, but no lease", domain.Shorten(f.Subscription))
-		}
-		line.Failures[i] = inbox.Lease{Subscription: f.Subscription, Item: line.ID, Attempts: f.Attempt}.Failure(f.Error, f.At)
-		line.Failures[i].Number, line.Failures[i].Round = 1, 1 // an export has only the last error
+func (p *exportParser) parsePeriodic(text []byte) error {
+	var line periodicLine
+	if err := decodeStrict(text, &line); err != nil {
+		return err
 	}
-	return nil
+	if p.version < historyVersion {
+		return malformed("an export of version %d has no periodic jobs", p.version)
+	}
+	if err := line.check(); err != nil {
+		return err
+	}
+
+	id := line.jobID()
+	if p.periodicIDs[id] {
+		return malformed("the periodic job %q is there twice", domain.Shorten(cmp.Or(line.Key, id)))
+	}
+	p.periodicIDs[id] = true
+	return p.sink.periodic(line)
 }

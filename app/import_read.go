@@ -25,11 +25,19 @@ const maxBlank = 1 << 20
 // importSink receives the validated lines of an export, in their order.
 type importSink interface {
 	header(headerLine) error
-	subscription(sub inbox.Subscription, bindings []inbox.Binding) error
+	subscription(importedSubscription) error
 	limit(QueueLimit) error
 	item(context.Context, itemLine) error
 	dedupe(inbox.Dedupe) error
 	scheduled(inbox.Scheduled) error
+	periodic(periodicLine) error
+}
+
+// importedSubscription is the content of a validated subscriptionLine.
+type importedSubscription struct {
+	inbox.Subscription
+	bindings            []inbox.Binding
+	hasUnfilteredWorker bool
 }
 
 // exportParser validates the lines of an export, and passes them to a sink.
@@ -45,6 +53,7 @@ type exportParser struct {
 	lastItemID       int64               // id of the last item
 	subscribers      map[string][]string // subscribers of each subscription
 	scheduledNumbers map[int64]bool      // the numbers of the scheduled messages so far
+	periodicIDs      map[string]bool     // the ids of the periodic jobs so far
 }
 
 // readExport validates all lines of an export from its beginning, and passes them to a sink. An
@@ -53,7 +62,7 @@ func (in *Inbox) readExport(ctx context.Context, source io.ReadSeeker, to import
 	if _, err := source.Seek(0, io.SeekStart); err != nil {
 		return unreadable(err)
 	}
-	p := &exportParser{in: in, sink: to, subscribers: map[string][]string{}, scheduledNumbers: map[int64]bool{}}
+	p := &exportParser{in: in, sink: to, subscribers: map[string][]string{}, scheduledNumbers: map[int64]bool{}, periodicIDs: map[string]bool{}}
 	scanner := bufio.NewScanner(source)
 	scanner.Buffer(make([]byte, 0, 64<<10), maxLine)
 	var number int64
@@ -124,7 +133,7 @@ func (p *exportParser) readLine(ctx context.Context, text []byte) error {
 // parseLine checks that a line's type may come at this point, and calls the parser for that type.
 func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 	var kind struct{ Type string }
-	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typeEnd}
+	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typePeriodic, typeEnd}
 	if err := json.Unmarshal(text, &kind); err != nil {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			return notExport(fmt.Sprintf("it is not a JSON object: at byte %d: %v", syntax.Offset, err))
@@ -157,6 +166,8 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 		return p.parseDedupe(text)
 	case typeScheduled:
 		return p.parseScheduled(text)
+	case typePeriodic:
+		return p.parsePeriodic(text)
 	}
 	return p.parseEnd(text)
 }
@@ -176,10 +187,10 @@ func (p *exportParser) parseHeader(text []byte) error {
 	if err := json.Unmarshal(text, &line); err != nil || line.Format != formatName {
 		return notExport("it is not the header of an export")
 	}
-	if line.Version < plainVersion || line.Version > formatVersion {
+	if line.Version < plainVersion || line.Version > latestVersion {
 		return &domain.Error{
 			Code: domain.Newer, Remedy: "install a newer tundish",
-			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, formatVersion),
+			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, latestVersion),
 		}
 	}
 

@@ -3,6 +3,7 @@ package periodic
 import (
 	"crypto/sha256"
 	"fmt"
+	"strings"
 )
 
 // StatePrefix and the ID of a periodic job make the name of the state that holds its [Record].
@@ -12,6 +13,9 @@ const StatePrefix = "tundish-periodic/"
 func ID(queue, key string) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(queue+"\n"+key)))
 }
+
+// IsID reports whether text has the form of an [ID].
+func IsID(text string) bool { return len(text) == 32 && strings.Trim(text, "0123456789abcdef") == "" }
 
 // These periods are in seconds.
 const (

@@ -10,6 +10,16 @@ func TestTheIDOfAJobIsStable(t *testing.T) {
 	}
 }
 
+// Rules: CARE-8.4
+func TestIsID(t *testing.T) {
+	id := ID("reports", "weekly")
+	for text, want := range map[string]bool{id: true, "": false, id[1:]: false, id + "0": false, id[:9] + "G" + id[10:]: false} {
+		if got := IsID(text); got != want {
+			t.Errorf("%q: got %t", text, got)
+		}
+	}
+}
+
 // Rules: LIB-12.9, LIB-12.10, LIB-12.11
 func TestWhatARecordProves(t *testing.T) {
 	const now, hour, day = 1_800_000_000, 3600, 86400

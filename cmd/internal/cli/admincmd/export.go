@@ -32,9 +32,9 @@ func Export(env *cli.Env) *cobra.Command {
 write to standard output.
 
 An export contains a header, subscriptions and their subscribers, items with
-their acks and leases, dedupe ids, scheduled items, and an end line that marks
-it complete. Payloads are copied exactly. To include the outbox, use
-"tundish backup".
+their acks, leases and failures, dedupe ids, scheduled items, the progress of
+periodic jobs, and an end line that marks it complete. Payloads are copied
+exactly. To include the outbox, use "tundish backup".
 
 The file is readable only by its owner. Replacing an existing file requires
 --force, and is refused if there is no database.`,
@@ -136,8 +136,9 @@ func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path str
 
 		noteSkipped(env, done)
 		noteOmissions(ctx, env, source, flags.queue, done)
-		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
-			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduledSuffix(done.Scheduled), path)
+		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, done.Periodic, int64(len(done.Skipped))},
+			"exported %s, %s%s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"),
+			scheduledSuffix(done.Scheduled), periodicSuffix(done.Periodic), path)
 		return nil
 	})
 }
@@ -161,7 +162,16 @@ type exportedJSON struct {
 	Subscriptions int64  `json:"subscriptions"`
 	Items         int64  `json:"items"`
 	Scheduled     int64  `json:"scheduled"`
+	Periodic      int64  `json:"periodic,omitempty"`
 	Skipped       int64  `json:"skipped"`
+}
+
+// periodicSuffix returns the end of a summary that counts n periodic jobs, or "" if there are none.
+func periodicSuffix(n int64) string {
+	if n == 0 {
+		return ""
+	}
+	return ", " + humanize.Count(n, "periodic job")
 }
 
 func noteSkipped(env *cli.Env, done app.Exported) {
@@ -172,7 +182,7 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 
 // noteOmissions says if an export lacks what its user may expect: prompts of the outbox, or a queue that does not exist.
 func noteOmissions(ctx context.Context, env *cli.Env, source exportSource, queue string, done app.Exported) {
-	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
+	isEmpty := done.Items+done.Scheduled+done.Periodic+done.Subscriptions == 0 && len(done.Skipped) == 0
 	switch {
 	case queue == "":
 		notePrompts(ctx, env, source.outbox)

@@ -23,8 +23,9 @@ func Import(env *cli.Env) *cobra.Command {
 		Use:   "import [FILE]",
 		Short: "Load an exported inbox",
 		Long: `Import an export. Without FILE, or with -, read standard input. The database
-must have no items or subscriptions. Ids, positions, acks and leases are
-preserved, and no id is reused later. If any line is invalid, nothing is stored.
+must have no items or subscriptions. Ids, positions, acks, leases, the failures
+of jobs and the progress of periodic jobs are preserved, and no id is reused
+later. If any line is invalid, nothing is stored.
 
 --items publishes only the items, under new ids, into any database. Expired and
 scheduled items are skipped and counted on standard error.`,
@@ -54,8 +55,9 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Internal, source io.R
 		if err != nil {
 			return err
 		}
-		env.PrintResult(done, "imported %s, %s, %s%s\n", humanize.Count(done.Items, "item"),
-			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"), scheduledSuffix(done.Scheduled))
+		env.PrintResult(done, "imported %s, %s, %s%s%s\n", humanize.Count(done.Items, "item"),
+			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"),
+			scheduledSuffix(done.Scheduled), periodicSuffix(done.Periodic))
 		resyncSessions(ctx, env, in)
 		return nil
 	}
