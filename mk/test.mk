@@ -84,7 +84,7 @@ SCENARIOS := ./internal/test/interop ./internal/test/librarytest
 # share memory. % matches any text.
 RACE := ./adapters/deliver_% ./adapters/internal/httpsend ./adapters/internal/sqlstore ./adapters/jq ./adapters/memory \
 	./adapters/postgres% ./adapters/sqlite_cgo ./app% ./bench ./ports/porttest \
-	./cmd/internal/cli ./cmd/internal/cli/outboxcmd ./cmd/internal/mcpserver ./cmd/internal/service% \
+	./cmd/internal/cli ./cmd/internal/cli/outboxcmd ./cmd/internal/mcpserver ./cmd/internal/rpc% ./cmd/internal/service% \
 	./cmd/internal/lib/awake ./cmd/internal/lib/loopback ./cmd/internal/lib/monitor ./cmd/internal/web ./cmd/internal/webhooks \
 	./cmd/internal/session ./cmd/internal/session/notifier ./cmd/internal/session/process \
 	./internal/lib/activetime ./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./adapters/relay \

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/mcpserver"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/rpcserver"
 	"github.com/tundish-go/tundish/cmd/internal/web"
 	"github.com/tundish-go/tundish/cmd/internal/webhooks"
 	"github.com/tundish-go/tundish/cmd/internal/wiring"
@@ -31,7 +32,7 @@ func main() {
 		os.Exit(1)
 	}
 	program.Net = &netprogram.Parts{
-		Receivers: receivers.New, Serve: mcpserver.Serve, ServeMethods: mcpserver.ServeMethods, Listen: webhooks.Serve, Web: web.Serve,
+		Receivers: receivers.New, Serve: mcpserver.Serve, ServeMethods: rpcserver.Serve, Listen: webhooks.Serve, Web: web.Serve,
 		Metrics: web.ServeMetrics, Watch: poller.For(poller.Adapters{
 			forges.GitHub: github.Open,
 			forges.GitLab: gitlab.Open,

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -126,8 +128,8 @@ func TestNullOrEmptyArgumentCountsAsOmitted(t *testing.T) {
 // White space, and a name that is given twice, are as in any JSON.
 // Rules: MCP-5.3
 func TestArgumentsAreReadAsAnyJSON(t *testing.T) {
-	schema := schemaOf[ackInput]()
-	var input ackInput
+	schema := rpc.SchemaOf[handlers.AckInput]()
+	var input handlers.AckInput
 	refused, err := decodeToolArguments(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
 	if refused != nil || err != nil || input.Note != "b" || input.As != "" || !slices.Equal(input.IDs, []int64{1, 2}) {
 		t.Errorf("%+v, %+v, %v", input, refused, err)
@@ -162,9 +164,9 @@ func TestFiguresInToolDescriptionsAreTrue(t *testing.T) {
 		{"publish", fmt.Sprintf("at most %d MiB", app.MaxPayloadBytes>>20)},
 		{"pull", fmt.Sprintf("%d or more", inbox.MinMaxBytes)},
 		{"ack", fmt.Sprintf("at most %d KiB", inbox.MaxNoteBytes>>10)},
-		{"list", fmt.Sprintf("1 to %d; %d if left out", maxListItems, defaultListItems)},
-		{"list", fmt.Sprintf("nested more than %d deep", maxPortableDepth)},
-		{"show", fmt.Sprintf("nested more than %d deep", maxPortableDepth)},
+		{"list", fmt.Sprintf("1 to %d; %d if left out", maxListItems, handlers.DefaultListItems)},
+		{"list", fmt.Sprintf("nested more than %d deep", rpc.MaxPortableDepth)},
+		{"show", fmt.Sprintf("nested more than %d deep", rpc.MaxPortableDepth)},
 		{"subscribe", fmt.Sprintf("such as %dm (default)", rules.Lease/60)},
 		{"subscribe", fmt.Sprintf("%d if left out", rules.MaxAttempts)},
 	} {

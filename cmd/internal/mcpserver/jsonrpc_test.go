@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 )
 
 func (r *raw) line() string {
@@ -108,31 +110,8 @@ func TestEachMessageOnALineIsAnswered(t *testing.T) {
 // Rules: IN-2.1
 func TestLongCallIsRefusedUnderItsID(t *testing.T) {
 	r := newRaw(t)
-	r.send(`{"jsonrpc":"2.0","id":7,"method":"` + strings.Repeat("x", maxLineBytes) + `"}`)
+	r.send(`{"jsonrpc":"2.0","id":7,"method":"` + strings.Repeat("x", rpc.MaxLineBytes) + `"}`)
 	if got := r.line(); !strings.HasPrefix(got, `{"jsonrpc":"2.0","id":7,"error"`) {
 		t.Errorf("%.200s", got)
 	}
-}
-
-func TestLeadingIDNeedsTheCommaAfterIt(t *testing.T) {
-	for start, want := range map[string]string{
-		`{"id":23`: "", `{"id":23,`: "23", `{"id": 23 ,"met`: "23", `{"a":{"id":1},"id":"x",`: `"x"`, `{"a":1`: "",
-	} {
-		if got := leadingID([]byte(start)); string(got) != want {
-			t.Errorf("%s has the id %q, want %q", start, got, want)
-		}
-	}
-}
-
-// Wherever a message is cut, its id is right or unknown.
-func FuzzLeadingID(f *testing.F) {
-	const message = `{"params":{"id":1},"id":234,"method":"ping"}`
-	for cut := range len(message) {
-		f.Add([]byte(message[:cut]), []byte(message[cut:]))
-	}
-	f.Fuzz(func(t *testing.T, start, rest []byte) {
-		if id, whole := leadingID(start), leadingID(slices.Concat(start, rest)); id != nil && string(id) != string(whole) {
-			t.Errorf("%q has the id %s, and with %q it has %s", start, id, rest, whole)
-		}
-	})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 )
 
 // raw is a host that writes and reads lines by hand.
@@ -26,8 +27,8 @@ func newRaw(t *testing.T, change ...func(*house)) *raw {
 	r := &raw{house: h, lines: bufio.NewReader(h.fromIt)}
 	r.send(`{"jsonrpc":"2.0","id":"hello","method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"raw","version":"1"}}}`)
 	r.read()
-	rules := subscribeInput{Queue: "q"}
-	wanted, err := rules.rules()
+	rules := handlers.SubscribeInput{Queue: "q"}
+	wanted, err := rules.Rules()
 	h.must(err)
 	_, err = h.inbox.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: &wanted})
 	h.must(err)

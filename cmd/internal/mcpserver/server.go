@@ -1,10 +1,5 @@
-// Package mcpserver serves the inbox over standard input and output in two protocols: as Model
-// Context Protocol tools for agents ([Serve], in server.go), and as plain JSON-RPC methods for
-// programs in other languages ([ServeMethods], in methods.go). Both use the connection in conn.go.
-//
-// Pulled items count as delivered only after the response has been written. A pull therefore runs
-// in a goroutine of its own, and keeps its transaction open until the connection has written the
-// response. delivery.go connects the two.
+// Package mcpserver serves the inbox to agents, as Model Context Protocol tools on standard input and output. Start
+// reading at [Serve].
 package mcpserver
 
 import (
@@ -18,27 +13,26 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
-	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// server holds the state that the handlers of one connection share.
+// server holds the state that the tools of one connection share.
 type server struct {
-	deps                netprogram.ServerDeps
-	serviceLock         chan struct{}  // a semaphore of size one; see withService
-	allowsAnySubscriber bool           // a call's "as" may name any subscriber
-	pulls               sync.WaitGroup // the goroutines that runDelivery has started
+	*handlers.Set
+	deps netprogram.ServerDeps
 }
 
 // Serve serves MCP tools until the input ends or ctx is cancelled. It returns after all calls have
 // ended, with an error only if it could not start or the connection broke.
 func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
-	s := &server{deps: deps, serviceLock: make(chan struct{}, 1)}
-	defer s.pulls.Wait()
+	s := &server{Set: handlers.ForAgent(deps), deps: deps}
+	conn := rpc.NewConn(deps, rpc.Protocol{ErrorResponse: toolErrorResponse})
+	defer conn.WaitForDeliveries()
 
-	conn := newConn(deps)
-	session, err := s.newSDKServer().Connect(ctx, transport{conn}, nil)
+	session, err := s.newSDKServer().Connect(ctx, conn, nil)
 	if err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the server cannot start", Err: err}
 	}
@@ -113,30 +107,16 @@ Items that were leased to you and that you will not handle: nack.`
 func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
-			current := callOf(call.Extra)
-			current.conversation = host.ConversationOfToolCall(call.Params.Meta)
+			current := rpc.CallOf(call.Extra)
+			current.Conversation = host.ConversationOfToolCall(call.Params.Meta)
 			defer reportProgress(ctx, call)()
 			select {
-			case <-current.previousYielded:
+			case <-current.PreviousYielded():
 			case <-ctx.Done():
 			}
 		}
 		return next(ctx, method, request)
 	}
-}
-
-// withService calls do while no other call is using the service. The order of calls does not ensure
-// that by itself, because a cancelled call may still be running when the next one begins (MCP-7).
-func (s *server) withService(ctx context.Context, c *call, do func(*service.Service) error) error {
-	select {
-	case s.serviceLock <- struct{}{}:
-		defer func() { <-s.serviceLock }()
-		if !c.cancelled.Load() { // the SDK cancels ctx only a moment later
-			return do(s.deps.Service)
-		}
-	case <-ctx.Done():
-	}
-	return &domain.Error{Code: domain.Deadline, Text: "the call was cancelled before it began", Err: context.Cause(ctx)}
 }
 
 // errorResult returns the result of a tool call that has failed (MCP-5). Its text names the bad
@@ -162,7 +142,7 @@ func errorResult(err error) *sdk.CallToolResult {
 		text = claimed.Error() + "; leave it to " + claimed.Owner
 	}
 
-	result := textResult(domain.Escape(elideMiddle(strings.TrimSpace(text))))
+	result := textResult(domain.Escape(rpc.ElideMiddle(strings.TrimSpace(text))))
 	result.IsError = true
 	return result
 }
@@ -170,13 +150,4 @@ func errorResult(err error) *sdk.CallToolResult {
 // toolErrorResponse returns errorResult as a JSON-RPC response.
 func toolErrorResponse(id jsonrpc.ID, err error) *jsonrpc.Response {
 	return &jsonrpc.Response{ID: id, Result: []byte(domain.JSON(errorResult(err)))}
-}
-
-// elideMiddle shortens a long text by removing its middle.
-func elideMiddle(text string) string {
-	const maxBytes = 2000
-	if len(text) <= maxBytes {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxBytes/2], "") + " … " + strings.ToValidUTF8(text[len(text)-maxBytes/2:], "")
 }

@@ -3,11 +3,13 @@ package mcpserver
 import (
 	"context"
 	"encoding/json"
-	"reflect"
+	"errors"
 
 	"github.com/google/jsonschema-go/jsonschema"
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -21,16 +23,16 @@ type tool struct {
 
 // addTool registers a tool whose schemas are derived from In and Out. Unlike the SDK's typed tools,
 // it does not round large numbers.
-func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, *call, In) (Out, error)) {
-	in := schemaOf[In]()
+func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, *rpc.Call, In) (Out, error)) {
+	in := rpc.SchemaOf[In]()
 	definition := t.toSDK(in)
-	definition.OutputSchema = schemaOf[Out]()
+	definition.OutputSchema = rpc.SchemaOf[Out]()
 	to.AddTool(definition, func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		var input In
 		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		out, err := run(ctx, callOf(request.Extra), input)
+		out, err := run(ctx, rpc.CallOf(request.Extra), input)
 		if err != nil {
 			return errorResult(err), nil
 		}
@@ -50,23 +52,20 @@ func (t tool) toSDK(in *jsonschema.Schema) *sdk.Tool {
 	}
 }
 
-// schemaOf returns the JSON Schema of T.
-func schemaOf[T any]() *jsonschema.Schema {
-	schema, err := jsonschema.ForType(reflect.TypeFor[T](), &jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
-		reflect.TypeFor[document](): {Types: []string{"object", "array", "string", "number", "boolean", "null"}},
-		reflect.TypeFor[[]int64]():  {Type: typeArray, Items: &jsonschema.Schema{Type: typeInteger}}, // by default, a slice may also be null
-	}})
-	if err != nil {
-		panic(err) // T is one of our own types, so this is a bug
+// decodeToolArguments decodes the arguments of a tool into input. If they are not an object, it
+// returns a protocol error. If they do not match the schema, it returns a tool result that tells
+// the model what to correct (MCP-5). It does not use a schema validator, whose errors would name
+// neither the argument nor the remedy.
+func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
+	err := rpc.DecodeArguments(given, schema, input)
+	if _, protocol := errors.AsType[*jsonrpc.Error](err); err == nil || protocol {
+		return nil, err
 	}
-	return schema
+	return errorResult(err), nil
 }
 
-// argumentError prefixes an error with the name of the argument that caused it. It returns nil if
-// err is nil.
-func argumentError(name string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return &domain.Error{Code: domain.CodeOf(err), Text: name, Err: err}
-}
+// Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
+const (
+	maxResponseBytes = 9 << 20
+	maxEscapeBytes   = len(`\u003c`) // the most bytes that JSON needs to encode one byte
+)

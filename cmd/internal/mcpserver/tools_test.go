@@ -12,6 +12,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -240,10 +241,10 @@ func TestLongListIsBoundedAndSaysSo(t *testing.T) {
 // The rules of the tool are those of the command.
 // Rules: MCP-3.1
 func TestSubscribeToolHasTheRulesOfTheCommand(t *testing.T) {
-	got, err := subscribeInput{
+	got, err := handlers.SubscribeInput{
 		Queue: "q", Filter: "f", Template: "t", Select: "latest", Limit: 2, Consume: "on-ack", Share: "one",
 		Every: "2m", Lease: "3m", MaxAttempts: 4, Start: "new",
-	}.rules()
+	}.Rules()
 	want := inbox.Rules{
 		Queue: "q", Filter: "f", Template: "t", Select: inbox.Latest, Limit: 2, Consume: inbox.OnAck, Share: inbox.One,
 		Every: 120, Lease: 180, MaxAttempts: 4, Start: inbox.StartNew,

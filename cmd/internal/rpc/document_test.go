@@ -1,4 +1,4 @@
-package mcpserver
+package rpc
 
 import (
 	"bytes"
@@ -17,8 +17,8 @@ import (
 func TestDocumentThatAHostMayNotParseBecomesAString(t *testing.T) {
 	nested := func(levels int) string { return strings.Repeat("[", levels) + strings.Repeat("]", levels) }
 	for text, isPortable := range map[string]bool{
-		nested(maxPortableDepth):     true,
-		nested(maxPortableDepth + 1): false,
+		nested(MaxPortableDepth):     true,
+		nested(MaxPortableDepth + 1): false,
 		`1e308`:                      true,
 		`1e-999`:                     true,
 		`-1e309`:                     false,
@@ -33,7 +33,7 @@ func TestDocumentThatAHostMayNotParseBecomesAString(t *testing.T) {
 		if !isPortable {
 			want = domain.JSON(text)
 		}
-		if got := domain.JSON(document(text)); got != want {
+		if got := domain.JSON(Document(text)); got != want {
 			t.Errorf("%s became %s, want %s", text, got, want)
 		}
 	}
@@ -46,7 +46,7 @@ func TestScanOfADocumentAgreesWithItsTokens(t *testing.T) {
 
 	portable := 0
 	for range documents {
-		d := document(randomJSON(random, random.IntN(maxPortableDepth+8)))
+		d := Document(randomJSON(random, random.IntN(MaxPortableDepth+8)))
 		want := hasPortableTokens(t, d)
 		if got := d.isPortable(); got != want {
 			t.Fatalf("isPortable is %t, but the tokens say %t: %s", got, want, d)
@@ -69,12 +69,12 @@ func TestScanOfADocumentAgreesWithItsTokens(t *testing.T) {
 }
 
 // hasPortableTokens answers as isPortable must, with the decoder of encoding/json. d must be valid.
-func hasPortableTokens(t *testing.T, d document) bool {
+func hasPortableTokens(t *testing.T, d Document) bool {
 	t.Helper()
 	tokens := json.NewDecoder(bytes.NewReader(d))
 	tokens.UseNumber()
 
-	for depth := 0; depth <= maxPortableDepth; {
+	for depth := 0; depth <= MaxPortableDepth; {
 		token, err := tokens.Token()
 		if errors.Is(err, io.EOF) {
 			return true

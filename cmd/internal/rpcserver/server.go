@@ -1,4 +1,6 @@
-package mcpserver
+// Package rpcserver is tundish rpc. It serves the inbox to a program in another language, such as the Python client,
+// as plain JSON-RPC methods on standard input and output. Start reading at [Serve].
+package rpcserver
 
 import (
 	"context"
@@ -12,17 +14,19 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/domain"
 )
 
 // method handles one JSON-RPC method (RPC-1).
-type method func(ctx context.Context, c *call, params json.RawMessage) (result any, err error)
+type method func(ctx context.Context, c *rpc.Call, params json.RawMessage) (result any, err error)
 
-// methodServer serves plain JSON-RPC methods to one program, such as the Python client. It shares
-// most handlers with the MCP server that it embeds.
-type methodServer struct {
-	*server
-	conn    *conn
+// server serves plain JSON-RPC methods to one program.
+type server struct {
+	*handlers.Set
+	deps    netprogram.ServerDeps
+	conn    *rpc.Conn
 	methods map[string]method
 
 	pending       pendingPublishes // used only by the reading goroutine
@@ -37,19 +41,18 @@ type methodServer struct {
 	writeErr error // the last error from writing the output
 }
 
-// ServeMethods serves plain JSON-RPC until the input ends or ctx is cancelled. It returns after all
+// Serve serves plain JSON-RPC until the input ends or ctx is cancelled. It returns after all
 // calls have ended (RPC-1).
-func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
-	s := &methodServer{
-		server: &server{deps: deps, serviceLock: make(chan struct{}, 1), allowsAnySubscriber: true},
-		conn:   newConn(deps), jobs: map[int64]chan<- error{},
-	}
-	s.publishSchema = sync.OnceValue(schemaOf[publishInput])
-	s.conn.flushPending = func() { s.flushPending(ctx) }
-	s.conn.isPlainRPC = true
-	s.conn.errorResponse = func(id jsonrpc.ID, err error) *jsonrpc.Response {
-		return &jsonrpc.Response{ID: id, Error: methodError(err)}
-	}
+func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
+	s := &server{Set: handlers.ForProgram(deps), deps: deps, jobs: map[int64]chan<- error{}}
+	s.conn = rpc.NewConn(deps, rpc.Protocol{
+		IsPlain:      true,
+		FlushPending: func() { s.flushPending(ctx) },
+		ErrorResponse: func(id jsonrpc.ID, err error) *jsonrpc.Response {
+			return &jsonrpc.Response{ID: id, Error: methodError(err)}
+		},
+	})
+	s.publishSchema = sync.OnceValue(rpc.SchemaOf[handlers.PublishInput])
 	s.methods = s.methodTable()
 
 	stop := context.AfterFunc(ctx, func() {
@@ -58,7 +61,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 		_ = s.conn.Close()
 	})
 	defer stop()
-	defer s.pulls.Wait()
+	defer s.conn.WaitForDeliveries()
 	defer s.waitingCalls.Wait()
 
 	for {
@@ -76,8 +79,8 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	}
 }
 
-// exitError returns the result of ServeMethods once the input has ended.
-func (s *methodServer) exitError(ctx context.Context) error {
+// exitError returns the result of Serve once the input has ended.
+func (s *server) exitError(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.writeErr == nil || ctx.Err() != nil {
@@ -90,7 +93,7 @@ func (s *methodServer) exitError(ctx context.Context) error {
 // answered by then, but a publish may be left pending, to share a commit with later publishes. A
 // call that may block for long runs in another goroutine, and dispatch returns as soon as that call
 // begins to wait or is answered (RPC-4).
-func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
+func (s *server) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)
 		return
@@ -107,18 +110,18 @@ func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 
 	ctx, cancel := context.WithCancel(ctx)
 	waiting := callOfRequest(request)
-	waiting.stopWaiting = cancel
+	waiting.StopWaiting = cancel
 
 	s.waitingCalls.Go(func() {
 		defer cancel()
 		s.runMethod(ctx, request)
 	})
-	<-waiting.yielded
+	<-waiting.Yielded()
 }
 
-func callOfRequest(request *jsonrpc.Request) *call {
+func callOfRequest(request *jsonrpc.Request) *rpc.Call {
 	extra, _ := request.Extra.(*sdk.RequestExtra)
-	return callOf(extra)
+	return rpc.CallOf(extra)
 }
 
 // mayWait reports whether a request can block for long: any consume, and a pull or send with the
@@ -134,13 +137,13 @@ func mayWait(request *jsonrpc.Request) bool {
 }
 
 // cancel cancels the waiting call that a notification names. It ignores other notifications.
-func (s *methodServer) cancel(request *jsonrpc.Request) {
-	if target := s.conn.callCancelledBy(request); target != nil && target.stopWaiting != nil {
-		target.stopWaiting()
+func (s *server) cancel(request *jsonrpc.Request) {
+	if target := s.conn.CallCancelledBy(request); target != nil && target.StopWaiting != nil {
+		target.StopWaiting()
 	}
 }
 
-func (s *methodServer) runMethod(ctx context.Context, request *jsonrpc.Request) {
+func (s *server) runMethod(ctx context.Context, request *jsonrpc.Request) {
 	do := s.methods[request.Method]
 	if do == nil {
 		s.respond(ctx, request, nil, &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)})
@@ -150,7 +153,7 @@ func (s *methodServer) runMethod(ctx context.Context, request *jsonrpc.Request) 
 	s.respond(ctx, request, result, err)
 }
 
-func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, result any, err error) {
+func (s *server) respond(ctx context.Context, request *jsonrpc.Request, result any, err error) {
 	response := &jsonrpc.Response{ID: request.ID}
 	if err != nil {
 		response.Error = methodError(err)
@@ -163,7 +166,7 @@ func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, re
 }
 
 // endAfterFailedWrite closes the connection, which ends the server with that error.
-func (s *methodServer) endAfterFailedWrite(err error) {
+func (s *server) endAfterFailedWrite(err error) {
 	s.mu.Lock()
 	s.writeErr = err
 	s.mu.Unlock()
@@ -172,11 +175,11 @@ func (s *methodServer) endAfterFailedWrite(err error) {
 
 // typedMethod adapts a function with typed parameters to a method, which validates and decodes
 // them.
-func typedMethod[In, Out any](do func(context.Context, *call, In) (Out, error)) method {
-	schema := sync.OnceValue(schemaOf[In])
-	return func(ctx context.Context, c *call, params json.RawMessage) (any, error) {
+func typedMethod[In, Out any](do func(context.Context, *rpc.Call, In) (Out, error)) method {
+	schema := sync.OnceValue(rpc.SchemaOf[In])
+	return func(ctx context.Context, c *rpc.Call, params json.RawMessage) (any, error) {
 		var input In
-		if err := decodeArguments(params, schema(), &input); err != nil {
+		if err := rpc.DecodeArguments(params, schema(), &input); err != nil {
 			return nil, err
 		}
 		return do(ctx, c, input)

@@ -1,9 +1,10 @@
-package mcpserver
+package rpcserver
 
 import (
 	"context"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -20,12 +21,12 @@ type jobStatesRow struct {
 	ID       int64                   `json:"id"`
 	Queue    string                  `json:"queue"`
 	Key      *string                 `json:"key"`
-	Payload  document                `json:"payload"`
+	Payload  rpc.Document            `json:"payload"`
 	Failures []inbox.Failure         `json:"failures,omitempty"`
 	States   map[string]app.JobState `json:"states"`
 }
 
-func (s *methodServer) job(ctx context.Context, c *call, input jobInput) (jobStatesRow, error) {
+func (s *server) job(ctx context.Context, c *rpc.Call, input jobInput) (jobStatesRow, error) {
 	byKey := input.Queue != "" || input.Key != ""
 	switch {
 	case byKey && input.ID != 0:
@@ -34,7 +35,7 @@ func (s *methodServer) job(ctx context.Context, c *call, input jobInput) (jobSta
 		return jobStatesRow{}, domain.Invalidf("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
 	}
 	var job app.Job
-	err := s.withService(ctx, c, func(svc *service.Service) (err error) {
+	err := s.WithService(ctx, c, func(svc *service.Service) (err error) {
 		if byKey {
 			job, err = svc.Inbox.JobByKey(ctx, input.Queue, input.Key)
 		} else {
@@ -69,9 +70,9 @@ type cancelRow struct {
 	TooLate   bool `json:"too_late"`
 }
 
-func (s *methodServer) cancelJobs(ctx context.Context, c *call, input cancelInput) (cancelRow, error) {
+func (s *server) cancelJobs(ctx context.Context, c *rpc.Call, input cancelInput) (cancelRow, error) {
 	var done jobs.Cancellation
-	err := s.withService(ctx, c, func(svc *service.Service) (err error) {
+	err := s.WithService(ctx, c, func(svc *service.Service) (err error) {
 		done, err = svc.Inbox.Cancel(ctx, input.Queue, input.Key)
 		return err
 	})

@@ -1,10 +1,11 @@
-package mcpserver
+package rpcserver
 
 import (
 	"cmp"
 	"context"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 )
@@ -15,16 +16,16 @@ type deadLettersInput struct {
 }
 
 type deadLetterRow struct {
-	Item    int64    `json:"item"`
-	Queue   string   `json:"queue"`
-	Key     *string  `json:"key"`
-	Payload document `json:"payload"`
-	Error   string   `json:"error,omitempty"`
+	Item    int64        `json:"item"`
+	Queue   string       `json:"queue"`
+	Key     *string      `json:"key"`
+	Payload rpc.Document `json:"payload"`
+	Error   string       `json:"error,omitempty"`
 }
 
-func (s *methodServer) deadLetters(ctx context.Context, c *call, input deadLettersInput) ([]deadLetterRow, error) {
+func (s *server) deadLetters(ctx context.Context, c *rpc.Call, input deadLettersInput) ([]deadLetterRow, error) {
 	rows := []deadLetterRow{}
-	err := s.withService(ctx, c, func(svc *service.Service) error {
+	err := s.WithService(ctx, c, func(svc *service.Service) error {
 		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
 		if err != nil {
 			return err
@@ -57,12 +58,12 @@ type unparkRow struct {
 	Notes        []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) unpark(ctx context.Context, c *call, input unparkInput) ([]unparkRow, error) {
+func (s *server) unpark(ctx context.Context, c *rpc.Call, input unparkInput) ([]unparkRow, error) {
 	if input.All && len(input.IDs) > 0 {
 		return nil, domain.Invalidf("give one of them", "ids and all exclude each other")
 	}
 	var done []service.Unparked
-	err := s.withService(ctx, c, func(svc *service.Service) (err error) {
+	err := s.WithService(ctx, c, func(svc *service.Service) (err error) {
 		done, err = service.Unpark(ctx, svc.Inbox, app.Unpark{Subscription: input.Subscription, Items: input.IDs}, input.All)
 		return err
 	})

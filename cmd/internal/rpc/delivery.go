@@ -1,21 +1,24 @@
-package mcpserver
+package rpc
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"os"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
 	"github.com/tundish-go/tundish/internal/lib/activetime"
 )
 
-// delivery is the io.Writer to which a pull prints. It connects the pull, which holds the
+// Delivery is the io.Writer to which a pull prints. It connects the pull, which holds the
 // database's write lock, with the connection, which writes the response. Its Write returns only
 // once the response has been written or abandoned, so the pull commits only what the host has
 // received (MCP-4).
-type delivery struct {
+type Delivery struct {
 	output    chan string   // receives the pull's output, at most once
 	hasOutput atomic.Bool   // Write has been called
 	frame     []byte        // the encoded response, if the pull prepared it before calling Write
@@ -23,6 +26,7 @@ type delivery struct {
 	ended     chan struct{} // closed when the pull has returned
 	err       error         // the pull's result; valid once ended is closed
 
+	callID   jsonrpc.ID
 	callDone <-chan struct{} // closed when the call's context ends
 	callErr  func() error    // returns why the call's context ended, or nil if it has not
 
@@ -39,20 +43,20 @@ const (
 	deliveryAbandoned                      // the pull has given up, so its output must not be written
 )
 
-func newDelivery(ctx context.Context) *delivery {
-	return &delivery{
+func newDelivery(ctx context.Context, callID jsonrpc.ID) *Delivery {
+	return &Delivery{
 		output: make(chan string, 1), written: make(chan error, 1), ended: make(chan struct{}),
-		callDone: ctx.Done(), callErr: func() error { return context.Cause(ctx) },
+		callID: callID, callDone: ctx.Done(), callErr: func() error { return context.Cause(ctx) },
 	}
 }
 
-// runDelivery starts run, a use case such as a pull, in another goroutine. If run prints to the
-// delivery, runDelivery returns the text while run's transaction is still open. The transaction
-// ends after the connection has written the call's response. If run prints nothing, runDelivery
+// RunDelivery starts run, a use case such as a pull, in another goroutine. If run prints to the
+// delivery, RunDelivery returns the text while run's transaction is still open. The transaction
+// ends after the connection has written the call's response. If run prints nothing, RunDelivery
 // returns its error.
-func (s *server) runDelivery(ctx context.Context, c *call, run func(*delivery) error) (text string, err error) {
-	d := newDelivery(ctx)
-	s.pulls.Go(func() {
+func (c *Call) RunDelivery(ctx context.Context, run func(*Delivery) error) (text string, err error) {
+	d := newDelivery(ctx, c.id)
+	c.conn.deliveries.Go(func() {
 		defer close(d.ended)
 		d.err = run(d)
 	})
@@ -66,10 +70,20 @@ func (s *server) runDelivery(ctx context.Context, c *call, run func(*delivery) e
 }
 
 // HasReader reports whether the call can still be answered.
-func (d *delivery) HasReader() bool { return d.callErr() == nil }
+func (d *Delivery) HasReader() bool { return d.callErr() == nil }
+
+// HasOutput reports whether Write has been called.
+func (d *Delivery) HasOutput() bool { return d.hasOutput.Load() }
+
+// SetResult encodes the call's response ahead of Write, whose text is then not sent. A large result takes long to
+// encode, and that must not count against the write deadline.
+func (d *Delivery) SetResult(result json.RawMessage) (err error) {
+	d.frame, err = encodeMessage(&jsonrpc.Response{ID: d.callID, Result: result})
+	return err
+}
 
 // rollBack makes the pull fail, and waits until it has returned.
-func (d *delivery) rollBack() {
+func (d *Delivery) rollBack() {
 	if d.leaveWaiting(deliveryWriting) {
 		d.written <- context.Canceled
 	}
@@ -77,7 +91,7 @@ func (d *delivery) rollBack() {
 }
 
 // frameOr returns the response that the pull prepared, or frame if there is none.
-func (d *delivery) frameOr(frame []byte) []byte {
+func (d *Delivery) frameOr(frame []byte) []byte {
 	if d.frame != nil {
 		return d.frame
 	}
@@ -85,7 +99,7 @@ func (d *delivery) frameOr(frame []byte) []byte {
 }
 
 // SetWriteDeadline sets the deadline of the next Write.
-func (d *delivery) SetWriteDeadline(t time.Time) error {
+func (d *Delivery) SetWriteDeadline(t time.Time) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.writeDeadline = t
@@ -95,7 +109,7 @@ func (d *delivery) SetWriteDeadline(t time.Time) error {
 // Write hands the text to the call's handler, and waits until the connection has written the
 // response. It gives up at the deadline or when the call ends, unless the connection has begun to
 // write. That write has the same deadline.
-func (d *delivery) Write(text []byte) (int, error) {
+func (d *Delivery) Write(text []byte) (int, error) {
 	timeout, stop := activetime.WithTimeout(context.Background(), time.Until(d.deadline()))
 	defer stop()
 	if d.hasOutput.Swap(true) {
@@ -118,14 +132,14 @@ func (d *delivery) Write(text []byte) (int, error) {
 	return d.writeResult(text, <-d.written)
 }
 
-func (d *delivery) writeResult(text []byte, err error) (int, error) {
+func (d *Delivery) writeResult(text []byte, err error) (int, error) {
 	if err != nil {
 		return 0, err
 	}
 	return len(text), nil
 }
 
-func (d *delivery) deadline() time.Time {
+func (d *Delivery) deadline() time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.writeDeadline
@@ -134,7 +148,7 @@ func (d *delivery) deadline() time.Time {
 // leaveWaiting changes the state from deliveryWaiting to another one. It returns false if the state
 // has been changed already. This decides the race between the connection starting to write and the
 // pull giving up.
-func (d *delivery) leaveWaiting(to deliveryState) bool {
+func (d *Delivery) leaveWaiting(to deliveryState) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.state != deliveryWaiting {

@@ -1,13 +1,13 @@
-package mcpserver
+package rpcserver
 
 import (
 	"context"
 	"encoding/json"
 	"slices"
 
-	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
-
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
@@ -15,19 +15,19 @@ import (
 )
 
 // methodTable returns the methods by name (RPC-1).
-func (s *methodServer) methodTable() map[string]method {
+func (s *server) methodTable() map[string]method {
 	return map[string]method{
 		"version": typedMethod(s.version),
-		"publish": typedMethod(s.publish),
-		"send":    typedMethod(s.send),
-		"reply":   typedMethod(s.reply),
-		"agents":  typedMethod(s.agents),
+		"publish": typedMethod(s.Publish),
+		"send":    typedMethod(s.Send),
+		"reply":   typedMethod(s.Reply),
+		"agents":  typedMethod(s.Agents),
 		"pull":    typedMethod(s.pullRows),
 		"ack":     typedMethod(s.ackRows),
 		"nack":    typedMethod(s.nackRows),
 		"extend":  typedMethod(s.extendRows),
 
-		"subscribe":    typedMethod(s.subscribe),
+		"subscribe":    typedMethod(s.Subscribe),
 		"publish_many": typedMethod(s.publishMany),
 		"consume":      typedMethod(s.consume),
 		"finish":       typedMethod(s.finish),
@@ -37,8 +37,8 @@ func (s *methodServer) methodTable() map[string]method {
 		"unpark":       typedMethod(s.unpark),
 		"set_paused":   typedMethod(s.setPaused),
 
-		"list_scheduled": typedMethod(s.scheduledRows),
-		"unschedule":     typedMethod(s.unschedule),
+		"list_scheduled": typedMethod(s.ScheduledRows),
+		"unschedule":     typedMethod(s.Unschedule),
 	}
 }
 
@@ -46,7 +46,7 @@ type versionRow struct {
 	Version string `json:"version"`
 }
 
-func (s *methodServer) version(context.Context, *call, struct{}) (versionRow, error) {
+func (s *server) version(context.Context, *rpc.Call, struct{}) (versionRow, error) {
 	return versionRow{s.deps.Version}, nil
 }
 
@@ -61,8 +61,8 @@ type ackRow struct {
 	Notes        []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) ackRows(ctx context.Context, c *call, input ackInput) ([]ackRow, error) {
-	done, err := s.ackItems(ctx, c, input)
+func (s *server) ackRows(ctx context.Context, c *rpc.Call, input handlers.AckInput) ([]ackRow, error) {
+	done, err := s.AckItems(ctx, c, input)
 	rows := []ackRow{}
 	for _, one := range done {
 		rows = append(rows, ackRow{Item: one.Item, Subscription: one.Subscription, Acked: true, Owner: one.Owner, Notes: one.Notes})
@@ -71,7 +71,7 @@ func (s *methodServer) ackRows(ctx context.Context, c *call, input ackInput) ([]
 }
 
 type nackRowsInput struct {
-	nackInput
+	handlers.NackInput
 	Attempt int64 `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
 }
 
@@ -80,8 +80,8 @@ type nackRow struct {
 	Notes []string `json:"notes,omitempty"`
 }
 
-func (s *methodServer) nackRows(ctx context.Context, c *call, input nackRowsInput) ([]nackRow, error) {
-	done, err := s.nackAttempt(ctx, c, input.nackInput, input.Attempt)
+func (s *server) nackRows(ctx context.Context, c *rpc.Call, input nackRowsInput) ([]nackRow, error) {
+	done, err := s.NackAttempt(ctx, c, input.NackInput, input.Attempt)
 	rows := []nackRow{}
 	for _, one := range done {
 		rows = append(rows, nackRow{NackRow: one.Row(), Notes: one.Notes})
@@ -97,16 +97,16 @@ type extendInput struct {
 	Attempt      int64   `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
 }
 
-func (s *methodServer) extendRows(ctx context.Context, c *call, input extendInput) (rows []app.ExtendRow, err error) {
-	who, err := s.checkClaim(c, input.As, input.IDs)
+func (s *server) extendRows(ctx context.Context, c *rpc.Call, input extendInput) (rows []app.ExtendRow, err error) {
+	who, err := s.CheckClaim(c, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
 	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Attempt: input.Attempt}
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
-		return nil, argumentError("lease", err)
+		return nil, rpc.ArgumentError("lease", err)
 	}
-	err = s.withService(ctx, c, func(svc *service.Service) error {
+	err = s.WithService(ctx, c, func(svc *service.Service) error {
 		done, err := session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
 		if err != nil {
 			return err
@@ -136,21 +136,21 @@ const (
 
 // prepareRowsPull validates the parameters of the JSON-RPC method "pull", and converts them into an
 // [app.Pull].
-func (s *methodServer) prepareRowsPull(c *call, input pullRowsInput) (request app.Pull, err error) {
+func (s *server) prepareRowsPull(c *rpc.Call, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
 		return request, domain.Invalidf("name one", "subscription is empty")
 	case input.Limit < 0 || input.Limit > maxRows:
 		return request, domain.Invalidf("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
-	case input.Wait < 0 || input.Wait > maxWaitSeconds:
+	case input.Wait < 0 || input.Wait > rpc.MaxWaitSeconds:
 		return request, domain.Invalidf("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
 	case input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes:
 		return request, domain.Invalidf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	case input.MaxBytes != 0:
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
-	who, err := s.identifyReader(c, input.As)
+	who, err := s.IdentifyReader(c, input.As)
 	if err != nil {
 		return request, err
 	}
@@ -160,7 +160,7 @@ func (s *methodServer) prepareRowsPull(c *call, input pullRowsInput) (request ap
 
 // pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items
 // count as delivered once the response has been written (RPC-2).
-func (s *methodServer) pullRows(ctx context.Context, c *call, input pullRowsInput) (json.RawMessage, error) {
+func (s *server) pullRows(ctx context.Context, c *rpc.Call, input pullRowsInput) (json.RawMessage, error) {
 	request, err := s.prepareRowsPull(c, input)
 	if err != nil {
 		return nil, err
@@ -168,13 +168,10 @@ func (s *methodServer) pullRows(ctx context.Context, c *call, input pullRowsInpu
 
 	var items []inbox.Item
 	request.Whole = func(item inbox.Item) { items = append(items, item) }
-	_, err = s.runDelivery(ctx, c, func(d *delivery) error {
-		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
-			// The response is encoded now, before the write deadline starts, because a large
-			// payload takes long to encode. The returned text is only a placeholder.
-			rows := json.RawMessage(domain.JSON(rowsOf(plan, items)))
-			d.frame, err = encodeMessage(&jsonrpc.Response{ID: c.id, Result: rows})
-			return []byte("in the frame"), err
+	_, err = c.RunDelivery(ctx, func(d *rpc.Delivery) error {
+		request.Form = func(plan inbox.Plan) ([]byte, error) {
+			placeholder := []byte("in the frame")
+			return placeholder, d.SetResult(json.RawMessage(domain.JSON(rowsOf(plan, items))))
 		}
 
 		pull := func(svc *service.Service) error {
@@ -184,30 +181,30 @@ func (s *methodServer) pullRows(ctx context.Context, c *call, input pullRowsInpu
 		}
 
 		if input.Wait == 0 {
-			return s.withService(ctx, c, pull)
+			return s.WithService(ctx, c, pull)
 		}
-		return waitFor(ctx, c, input.Wait, func(waiting context.Context) error {
+		return c.WaitFor(ctx, input.Wait, func(waiting context.Context) error {
 			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
-				err := s.withService(ctx, c, pull)
-				if d.hasOutput.Load() {
+				err := s.WithService(ctx, c, pull)
+				if d.HasOutput() {
 					return app.Done, err
 				}
 				return app.Rest, err
 			})
 		})
 	})
-	return json.RawMessage("[]"), err // if there are items, d.frame is written instead
+	return json.RawMessage("[]"), err // if there are items, the result that was set is written instead
 }
 
 type itemRow struct {
-	Item         int64    `json:"item"`
-	Queue        string   `json:"queue"`
-	Subscription string   `json:"subscription"`
-	Text         string   `json:"text"`
-	Truncated    bool     `json:"truncated,omitempty"` // Text was shortened; Payload never is
-	Key          *string  `json:"key"`
-	Payload      document `json:"payload"`
-	Attempt      int64    `json:"attempt,omitempty"` // of a leased item
+	Item         int64        `json:"item"`
+	Queue        string       `json:"queue"`
+	Subscription string       `json:"subscription"`
+	Text         string       `json:"text"`
+	Truncated    bool         `json:"truncated,omitempty"` // Text was shortened; Payload never is
+	Key          *string      `json:"key"`
+	Payload      rpc.Document `json:"payload"`
+	Attempt      int64        `json:"attempt,omitempty"` // of a leased item
 }
 
 // rowsOf returns the result of the method pull: a status row for the subscription, and then a row

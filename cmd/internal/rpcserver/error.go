@@ -1,4 +1,4 @@
-package mcpserver
+package rpcserver
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -42,7 +43,7 @@ func methodError(err error) *jsonrpc.Error {
 	}
 	text := "the call was cancelled"
 	if err != nil {
-		text = domain.Escape(elideMiddle(strings.TrimSpace(err.Error())))
+		text = domain.Escape(rpc.ElideMiddle(strings.TrimSpace(err.Error())))
 	}
 	return &jsonrpc.Error{Code: codeRefused, Message: text, Data: json.RawMessage(domain.JSON(data))}
 }

@@ -1,4 +1,4 @@
-package mcpserver
+package rpcserver
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
@@ -83,13 +84,13 @@ func optionalDuration(argument, text string) (time.Duration, error) {
 		return 0, nil
 	}
 	seconds, err := inbox.ParseDuration(text)
-	return time.Duration(seconds) * time.Second, argumentError(argument, err)
+	return time.Duration(seconds) * time.Second, rpc.ArgumentError(argument, err)
 }
 
 // consume runs a consumer whose handlers are in the caller's process, until the call is cancelled
 // or the input ends (RPC-6). Each item goes to the caller as a "handle" notification, and its
 // result comes back in a "finish" call.
-func (s *methodServer) consume(ctx context.Context, c *call, input consumeInput) (none struct{}, err error) {
+func (s *server) consume(ctx context.Context, c *rpc.Call, input consumeInput) (none struct{}, err error) {
 	consumer, err := input.consumer()
 	if err != nil {
 		return none, err
@@ -102,7 +103,7 @@ func (s *methodServer) consume(ctx context.Context, c *call, input consumeInput)
 		return none, context.Canceled
 	}
 	defer s.consumers.RUnlock()
-	c.yield()
+	c.Yield()
 
 	var stopper sync.WaitGroup
 	defer stopper.Wait()
@@ -111,8 +112,8 @@ func (s *methodServer) consume(ctx context.Context, c *call, input consumeInput)
 	stopper.Go(func() {
 		select {
 		case <-ctx.Done():
-		case <-s.conn.inputEnded:
-		case <-s.conn.stopped:
+		case <-s.conn.InputEnded():
+		case <-s.conn.Stopped():
 		}
 		stop()
 	})
@@ -127,20 +128,20 @@ func (s *methodServer) consume(ctx context.Context, c *call, input consumeInput)
 
 // jobRow describes one attempt at an item, as the parameters of a "handle" notification.
 type jobRow struct {
-	Job          int64    `json:"job"`
-	Subscription string   `json:"subscription"`
-	Item         int64    `json:"item"`
-	Queue        string   `json:"queue"`
-	Key          string   `json:"key,omitempty"`
-	Payload      document `json:"payload"`
-	CreatedAt    int64    `json:"created_at"`
-	ExpiresAt    int64    `json:"expires_at,omitempty"`
-	Attempt      int      `json:"attempt"`
+	Job          int64        `json:"job"`
+	Subscription string       `json:"subscription"`
+	Item         int64        `json:"item"`
+	Queue        string       `json:"queue"`
+	Key          string       `json:"key,omitempty"`
+	Payload      rpc.Document `json:"payload"`
+	CreatedAt    int64        `json:"created_at"`
+	ExpiresAt    int64        `json:"expires_at,omitempty"`
+	Attempt      int          `json:"attempt"`
 }
 
 // handle sends an item to the caller, and waits for its result. If ctx ends, it asks the caller to
 // abort the job but keeps waiting. It returns trouble.ErrHandlerGone if the connection ends first.
-func (s *methodServer) handle(ctx context.Context, subscription string, d app.Delivery) error {
+func (s *server) handle(ctx context.Context, subscription string, d app.Delivery) error {
 	result := make(chan error, 1)
 	s.mu.Lock()
 	s.lastJob++
@@ -149,7 +150,7 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 	s.mu.Unlock()
 
 	s.notify("handle", jobRow{
-		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key, Payload: document(d.Payload),
+		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key, Payload: rpc.Document(d.Payload),
 		CreatedAt: d.CreatedAt.Unix(), ExpiresAt: max(d.ExpiresAt.Unix(), 0), Attempt: d.Attempt,
 	})
 	for cancelled := ctx.Done(); ; {
@@ -160,8 +161,8 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 			cancelled = nil
 			s.notify("abort", map[string]int64{"job": job})
 			continue
-		case <-s.conn.inputEnded:
-		case <-s.conn.stopped:
+		case <-s.conn.InputEnded():
+		case <-s.conn.Stopped():
 		}
 		// The connection has ended. If a result arrived just before that, the next iteration
 		// returns it.
@@ -173,14 +174,14 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 
 // notify writes a notification. It encodes the whole message itself, because package jsonrpc takes encoded
 // parameters, and would scan a job's payload once more.
-func (s *methodServer) notify(method string, params any) {
+func (s *server) notify(method string, params any) {
 	notification := struct {
 		Version string `json:"jsonrpc"`
 		Method  string `json:"method"`
 		Params  any    `json:"params"`
 	}{"2.0", method, params}
 
-	if err := s.conn.writeFrame([]byte(domain.JSON(notification) + "\n")); err != nil {
+	if err := s.conn.WriteFrame([]byte(domain.JSON(notification) + "\n")); err != nil {
 		s.endAfterFailedWrite(err)
 	}
 }
@@ -211,7 +212,7 @@ func (i finishInput) result() (result, err error) {
 }
 
 // finish receives the result of a job. The consumer stores it with its next commit.
-func (s *methodServer) finish(_ context.Context, _ *call, input finishInput) (none struct{}, err error) {
+func (s *server) finish(_ context.Context, _ *rpc.Call, input finishInput) (none struct{}, err error) {
 	result, err := input.result()
 	if err != nil {
 		return none, err

@@ -1,4 +1,4 @@
-package mcpserver
+package rpc
 
 import (
 	"bytes"
@@ -31,7 +31,7 @@ func sdkID(text json.RawMessage) jsonrpc.ID {
 
 // isID reports whether a JSON value is a valid JSON-RPC id.
 func isID(text json.RawMessage) bool {
-	return len(text) > 0 && (kindOf(text) == typeString || kindOf(text) == "number")
+	return len(text) > 0 && (KindOf(text) == typeString || KindOf(text) == "number")
 }
 
 // decodeMessage decodes the first message of a line. id is the JSON text of its id, if it has one,
@@ -200,4 +200,13 @@ func encodeMessage(message jsonrpc.Message) ([]byte, error) {
 		}
 	}
 	return append(frame, '\n'), nil
+}
+
+// ElideMiddle shortens a long text by removing its middle.
+func ElideMiddle(text string) string {
+	const maxBytes = 2000
+	if len(text) <= maxBytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxBytes/2], "") + " … " + strings.ToValidUTF8(text[len(text)-maxBytes/2:], "")
 }

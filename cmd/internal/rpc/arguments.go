@@ -1,11 +1,11 @@
-package mcpserver
+package rpc
 
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
-	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -26,21 +25,9 @@ const (
 	typeArray   = "array"
 )
 
-// decodeToolArguments decodes the arguments of a tool into input. If they are not an object, it
-// returns a protocol error. If they do not match the schema, it returns a tool result that tells
-// the model what to correct (MCP-5). It does not use a schema validator, whose errors would name
-// neither the argument nor the remedy.
-func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
-	err := decodeArguments(given, schema, input)
-	if _, protocol := errors.AsType[*jsonrpc.Error](err); err == nil || protocol {
-		return nil, err
-	}
-	return errorResult(err), nil
-}
-
-// decodeArguments checks the arguments of a tool or a method against a schema, and decodes them
+// DecodeArguments checks the arguments of a tool or a method against a schema, and decodes them
 // into input.
-func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
+func DecodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
 	if len(given) == 0 || string(given) == "null" {
 		given = json.RawMessage("{}")
 	}
@@ -101,7 +88,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 // the error message, such as "is a string". normalized is the value in a form that encoding/json
 // accepts, or "" if the value can be used as it is.
 func checkValue(kind string, text json.RawMessage) (normalized, problem string) {
-	actual := kindOf(text)
+	actual := KindOf(text)
 	mayBeInteger := actual == "number" && kind == typeInteger
 	if actual != kind && !mayBeInteger {
 		return "", "is " + withArticle(actual)
@@ -161,8 +148,8 @@ func checkUnicode(text json.RawMessage) string {
 	return ""
 }
 
-// kindOf returns the JSON type of a value, judging by its first character.
-func kindOf(text json.RawMessage) string {
+// KindOf returns the JSON type of a value, judging by its first character.
+func KindOf(text json.RawMessage) string {
 	switch text[0] {
 	case '"':
 		return typeString
@@ -208,4 +195,25 @@ func describeArguments(schema *jsonschema.Schema) string {
 		return "the tool takes no arguments"
 	}
 	return "the tool takes " + strings.Join(schema.PropertyOrder, ", ")
+}
+
+// SchemaOf returns the JSON Schema of T.
+func SchemaOf[T any]() *jsonschema.Schema {
+	schema, err := jsonschema.ForType(reflect.TypeFor[T](), &jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
+		reflect.TypeFor[Document](): {Types: []string{"object", "array", "string", "number", "boolean", "null"}},
+		reflect.TypeFor[[]int64]():  {Type: typeArray, Items: &jsonschema.Schema{Type: typeInteger}}, // by default, a slice may also be null
+	}})
+	if err != nil {
+		panic(err) // T is one of our own types, so this is a bug
+	}
+	return schema
+}
+
+// ArgumentError prefixes an error with the name of the argument that caused it. It returns nil if
+// err is nil.
+func ArgumentError(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &domain.Error{Code: domain.CodeOf(err), Text: name, Err: err}
 }

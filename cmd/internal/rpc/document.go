@@ -1,8 +1,7 @@
-package mcpserver
+package rpc
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"io"
 
@@ -11,30 +10,30 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// document is a JSON value that keeps its original text. Some hosts cannot parse a value that is
+// Document is a JSON value that keeps its original text. Some hosts cannot parse a value that is
 // deeply nested or has a number out of range, so such a value is marshaled as a JSON string.
-type document []byte
+type Document []byte
 
 // UnmarshalJSON implements [json.Unmarshaler].
-func (d *document) UnmarshalJSON(text []byte) error {
+func (d *Document) UnmarshalJSON(text []byte) error {
 	*d = append((*d)[:0], text...)
 	return nil
 }
 
 // MarshalJSON implements [json.Marshaler].
-func (d document) MarshalJSON() ([]byte, error) {
+func (d Document) MarshalJSON() ([]byte, error) {
 	if d.isPortable() {
 		return d, nil
 	}
 	return []byte(domain.JSON(string(d))), nil
 }
 
-// maxPortableDepth is how deeply a portable document may be nested. Common parsers allow at least
+// MaxPortableDepth is how deeply a portable document may be nested. Common parsers allow at least
 // twice as much.
-const maxPortableDepth = 64
+const MaxPortableDepth = 64
 
 // isPortable reports whether every host can parse the document. That excludes a stored payload that is damaged.
-func (d document) isPortable() bool {
+func (d Document) isPortable() bool {
 	// The decoder reads a bytes.Buffer in place, whereas it would copy from another reader.
 	tokens := jsontext.NewDecoder(bytes.NewBuffer(d), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	for {
@@ -42,7 +41,7 @@ func (d document) isPortable() bool {
 		if err != nil {
 			return false
 		}
-		if tokens.StackDepth() > maxPortableDepth || isOutOfRange(token) {
+		if tokens.StackDepth() > MaxPortableDepth || isOutOfRange(token) {
 			return false
 		}
 		if isComplete := tokens.StackDepth() == 0; isComplete {
@@ -59,20 +58,4 @@ func isOutOfRange(token jsontext.Token) bool {
 	}
 	_, err := token.Float()
 	return err != nil
-}
-
-// Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
-const (
-	maxResponseBytes = 9 << 20
-	maxEscapeBytes   = len(`\u003c`) // the most bytes that JSON needs to encode one byte
-)
-
-// fitsInResponse reports whether a response has room for the document twice: once in its structured
-// content, and once in its text.
-func (d document) fitsInResponse() bool {
-	if len(d) <= maxListBytes {
-		return true
-	}
-	text, err := json.Marshal(domain.Escape(domain.JSON(d)))
-	return err == nil && 2*len(text) <= maxResponseBytes
 }

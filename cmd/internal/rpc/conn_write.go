@@ -1,4 +1,4 @@
-package mcpserver
+package rpc
 
 import (
 	"context"
@@ -12,18 +12,18 @@ import (
 // Write implements [sdk.Connection]. It returns once the message has been written. If the message
 // carries pulled items, it also waits for the pull to commit, so that the next call sees them as
 // delivered.
-func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
+func (c *Conn) Write(_ context.Context, message jsonrpc.Message) error {
 	frame, err := encodeMessage(message)
 	if err != nil {
 		return err
 	}
 	response, ok := message.(*jsonrpc.Response)
 	if !ok {
-		return c.writeFrame(frame)
+		return c.WriteFrame(frame)
 	}
 	pending := c.takeCall(response.ID)
 	if pending == nil {
-		return c.writeFrame(frame)
+		return c.WriteFrame(frame)
 	}
 	defer c.markAnswered(pending)
 
@@ -35,13 +35,13 @@ func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
 	case d != nil:
 		return c.deliver(response.ID, d, d.frameOr(frame))
 	case !cancelled:
-		return c.writeFrame(frame)
+		return c.WriteFrame(frame)
 	}
 	return nil
 }
 
 // takeCall removes and returns the open call with an id, or nil. The host may then reuse the id.
-func (c *conn) takeCall(id jsonrpc.ID) *call {
+func (c *Conn) takeCall(id jsonrpc.ID) *Call {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	found := c.openCalls[id]
@@ -50,7 +50,7 @@ func (c *conn) takeCall(id jsonrpc.ID) *call {
 }
 
 // markAnswered records that a call needs nothing more written, which lets the next call begin.
-func (c *conn) markAnswered(answered *call) {
+func (c *Conn) markAnswered(answered *Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	answered.yield()
@@ -65,7 +65,7 @@ func (c *conn) markAnswered(answered *call) {
 // transaction open, and waits to learn whether the write succeeded (MCP-4). If the pull's deadline
 // passes before any byte is written, the call gets an error response instead. If it passes in the
 // middle of the frame, the pull rolls back, but the rest of the frame is still written.
-func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
+func (c *Conn) deliver(id jsonrpc.ID, d *Delivery, frame []byte) error {
 	select {
 	case c.writeLock <- struct{}{}:
 	case <-d.ended: // the pull timed out while another write held the lock
@@ -97,16 +97,16 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 }
 
 // writeDeliveryError responds to a pull with its error, in place of its items.
-func (c *conn) writeDeliveryError(id jsonrpc.ID, d *delivery) error {
-	frame, err := encodeMessage(c.errorResponse(id, d.err))
+func (c *Conn) writeDeliveryError(id jsonrpc.ID, d *Delivery) error {
+	frame, err := encodeMessage(c.protocol.ErrorResponse(id, d.err))
 	if err != nil {
 		return err
 	}
-	return c.writeFrame(frame)
+	return c.WriteFrame(frame)
 }
 
-// writeFrame writes one encoded message. It waits for a slow host until the connection is closed.
-func (c *conn) writeFrame(frame []byte) error {
+// WriteFrame writes one encoded message. It waits for a slow host until the connection is closed.
+func (c *Conn) WriteFrame(frame []byte) error {
 	select {
 	case c.writeLock <- struct{}{}:
 		defer func() { <-c.writeLock }()
@@ -118,7 +118,7 @@ func (c *conn) writeFrame(frame []byte) error {
 
 // writeAll writes all of frame, unless the connection is closed first. The caller must hold
 // writeLock.
-func (c *conn) writeAll(frame []byte) error {
+func (c *Conn) writeAll(frame []byte) error {
 	for {
 		n, err := c.writeUntil(frame, time.Now().Add(pollInterval))
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -134,7 +134,7 @@ func (c *conn) writeAll(frame []byte) error {
 }
 
 // writeUntil writes as much of frame as it can before a deadline. The caller must hold writeLock.
-func (c *conn) writeUntil(frame []byte, until time.Time) (int, error) {
+func (c *Conn) writeUntil(frame []byte, until time.Time) (int, error) {
 	if err := c.out.SetWriteDeadline(until); err != nil {
 		return 0, err
 	}

@@ -1,4 +1,4 @@
-package mcpserver
+package rpcserver
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 )
@@ -23,20 +25,20 @@ type pendingPublishes struct {
 
 // deferPublish adds a request to the pending publishes, and reports whether it did. It declines
 // other methods, invalid publishes, and a publish that has no other call to share a commit with.
-func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Request) bool {
+func (s *server) deferPublish(ctx context.Context, request *jsonrpc.Request) bool {
 	pending := &s.pending
 	if request.Method != "publish" {
 		return false
 	}
-	if isAlone := len(pending.requests) == 0 && !s.conn.lines.HasLine(); isAlone {
+	if isAlone := len(pending.requests) == 0 && !s.conn.HasLine(); isAlone {
 		return false
 	}
 
-	var input publishInput
-	if decodeArguments(request.Params, s.publishSchema(), &input) != nil {
+	var input handlers.PublishInput
+	if rpc.DecodeArguments(request.Params, s.publishSchema(), &input) != nil {
 		return false
 	}
-	message, err := s.messageOf(ctx, input)
+	message, err := s.MessageOf(ctx, input)
 	if err != nil {
 		return false
 	}
@@ -55,7 +57,7 @@ func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Reques
 }
 
 // flushPending stores the pending publishes in one transaction, and responds to each.
-func (s *methodServer) flushPending(ctx context.Context) {
+func (s *server) flushPending(ctx context.Context) {
 	pending := s.pending
 	if len(pending.requests) == 0 {
 		return
@@ -63,7 +65,7 @@ func (s *methodServer) flushPending(ctx context.Context) {
 	s.pending = pendingPublishes{}
 
 	var done []app.Published
-	err := s.withService(ctx, callOfRequest(pending.requests[0]), func(svc *service.Service) (err error) {
+	err := s.WithService(ctx, callOfRequest(pending.requests[0]), func(svc *service.Service) (err error) {
 		done, err = svc.PublishBatch(ctx, pending.messages[0].Queue, pending.drafts)
 		return err
 	})
@@ -72,7 +74,7 @@ func (s *methodServer) flushPending(ctx context.Context) {
 		switch {
 		case err == nil:
 			notes := s.deps.Service.PublishNotes(ctx, pending.messages[i], done[i])
-			s.respond(ctx, request, publishOutput{done[i].ID, done[i].Scheduled, done[i].Duplicate, notes}, nil)
+			s.respond(ctx, request, handlers.PublishOutput{done[i].ID, done[i].Scheduled, done[i].Duplicate, notes}, nil)
 		case slices.Contains([]domain.Code{domain.Invalid, domain.Payload, domain.Full}, domain.CodeOf(err)):
 			s.runMethod(ctx, request) // retry it alone, since another call may have caused the error
 		default:
