@@ -99,3 +99,19 @@ func TestOperatorsHaveGuards(t *testing.T) {
 		}
 	}
 }
+
+// gojq has corrected these constructs, and the guards around them must not undo that.
+// Rules: PULL-15.1
+func TestRareConstructsWorkAsInJQ(t *testing.T) {
+	renders(t, `{"price":1.50,"name":"b","flags":{"b":true}}`, map[string]string{
+		`.payload | .price + .missing, .missing + .price`:      "1.50\n1.50",
+		`.payload | .flags[.name]?`:                            "true",
+		`.payload.flags.b | contains(false)`:                   "false",
+		`def tostring: "mine"; "\(.payload.price)"`:            "1.50",
+		`"a\u0000" | @html`:                                    `a\0`,
+		`[label $a | (label $a | 1), 2, break $a, 3]`:          "[1,2]",
+		`1 + (label $a | 2), (3 | 1 + (label $a | .))`:         "3\n4",
+		`{a: 1, b: 2} | del(foreach ["a"] as [$k] (.; .[$k]))`: `{"b":2}`,
+		`[1, 2] | try delpaths([[0], ["k"]]) catch "refused"`:  "refused",
+	})
+}
