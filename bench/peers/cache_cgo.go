@@ -4,12 +4,8 @@ package main
 
 import (
 	"database/sql"
-	"runtime"
 	"strconv"
 )
-
-// peersCallFsync is true where tundish syncs more cheaply than the driver does by itself.
-const peersCallFsync = runtime.GOOS == "linux"
 
 // openWithCache switches on the driver's cache of statements.
 func openWithCache(address string) (*sql.DB, error) {

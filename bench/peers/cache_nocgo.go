@@ -11,9 +11,6 @@ import (
 	sqlite "github.com/ncruces/go-sqlite3/driver"
 )
 
-// peersCallFsync is false, because this driver syncs all queues alike.
-const peersCallFsync = false
-
 // openWithCache adds a cache of statements, which this driver lacks.
 func openWithCache(address string) (*sql.DB, error) {
 	connector, err := new(sqlite.SQLite).OpenConnector(address)

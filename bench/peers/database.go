@@ -13,14 +13,7 @@ const cachedStatements = 64
 
 // openDatabase opens the application's database.
 func openDatabase(ctx context.Context, s setup) (*sql.DB, error) {
-	address := "file:" + s.path + "?_txlock=immediate"
-	if s.queue == backliteWithOurSync {
-		if err := registerOurFiles(ctx, s.path+".inbox"); err != nil {
-			return nil, err
-		}
-		address += "&vfs=tundish"
-	}
-	db, err := openWithCache(address)
+	db, err := openWithCache("file:" + s.path + "?_txlock=immediate")
 	if err != nil {
 		return nil, err
 	}

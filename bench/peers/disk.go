@@ -9,11 +9,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-
-	"github.com/tundish-go/tundish"
 )
 
-// describeFileSystem says whether a folder's file system has a journal, which makes fsync slower than fdatasync.
+// describeFileSystem says whether a folder's file system has a journal, which affects how long a sync takes.
 func describeFileSystem(ctx context.Context, dir string) string {
 	out, _ := exec.CommandContext(ctx, "findmnt", "--noheadings", "--output", "FSTYPE,MAJ:MIN", "--target", dir).Output()
 	words := strings.Fields(string(out))
@@ -41,15 +39,4 @@ func growLog(commit func(filler []byte) error) error {
 		}
 	}
 	return nil
-}
-
-// registerOurFiles makes tundish register its VFS, which it does when it first opens a file.
-func registerOurFiles(ctx context.Context, path string) error {
-	box, err := tundish.Open(ctx, tundish.Options{Database: path, NoConfig: true})
-	if err != nil {
-		return err
-	}
-	defer box.Close()
-	_, err = box.Publish(ctx, tundish.Message{Queue: queueName, Payload: []byte("0")})
-	return err
 }

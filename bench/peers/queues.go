@@ -76,17 +76,8 @@ type queue struct {
 	close       func() error                                      // nil if the queue needs no closing
 }
 
-// backliteWithOurSync shows how much of a lead is due to our VFS, which syncs the log with fdatasync.
-const backliteWithOurSync = "backlite with fdatasync"
-
 // queueNames lists ours first.
-func queueNames() []string {
-	names := []string{"tundish", "goqite", "backlite", "River"}
-	if peersCallFsync {
-		names = append(names, backliteWithOurSync)
-	}
-	return names
-}
+func queueNames() []string { return []string{"tundish", "goqite", "backlite", "River"} }
 
 // open opens a queue. The peers keep their tables in the application's database, and tundish has a file beside it.
 func open(ctx context.Context, s setup) (q queue, err error) {
@@ -100,7 +91,7 @@ func open(ctx context.Context, s setup) (q queue, err error) {
 		q, err = openTundish(ctx, db, s)
 	case "goqite":
 		q, err = openGoqite(ctx, db, s)
-	case "backlite", backliteWithOurSync:
+	case "backlite":
 		q, err = openBacklite(db, s)
 	case "River":
 		q, err = openRiver(ctx, db, s)

@@ -52,13 +52,13 @@ func TestAnEmptiedLogIsSynced(t *testing.T) {
 
 // With fsync, a file system would also commit its journal each time, for the log's modification time.
 // Rules: STO-1.5
-func TestLaterCommitsOfAProcessSyncOnlyTheData(t *testing.T) {
+func TestCommitsSyncOnlyTheData(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		calls, _ := s.trace(b, "publish", "q", "1") // it commits the tables first
 		syncs := slices.DeleteFunc(calls, func(what string) bool { return !strings.HasSuffix(what, "sync of the log") })
-		if len(syncs) < 2 || slices.Contains(syncs[1:], "fsync of the log") {
+		if len(syncs) < 2 || slices.Contains(syncs, "fsync of the log") {
 			t.Errorf("the syncs are %q", syncs)
 		}
 	})
