@@ -24,18 +24,18 @@ from ._guesses import unknown_in_module
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Job
 from ._mail import AsyncMail, Mail
-from ._scheduled import Scheduled
+from ._scheduled import PeriodicJob, Scheduled
 from ._steps import Item
 from ._values import OMITTED, Database, Duration
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
-    "NotFound", "Park", "RetryAfter", "Scheduled", "TooLate", "open", "open_async", "publish",
+    "NotFound", "Park", "PeriodicJob", "RetryAfter", "Scheduled", "TooLate", "open", "open_async", "publish",
 ]  # fmt: skip
 
 for _public in (
-    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Job, Leased, Mail, NotFound, Park, RetryAfter,
-    Scheduled, TooLate,
+    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Job, Leased, Mail, NotFound, Park,
+    PeriodicJob, RetryAfter, Scheduled, TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

@@ -2,6 +2,8 @@ package mcpserver
 
 import (
 	"encoding/json"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -49,5 +51,25 @@ func TestTheListOfScheduledItemsIsShort(t *testing.T) {
 	out := h.listScheduled(args{})
 	if len(out.Items) != 1 || out.LeftOut != 2 || !out.Items[0].Truncated || out.Items[0].CutFrom != 2*maxListBytes+2 || len(out.Items[0].Payload) > maxListBytes+10 {
 		t.Errorf("%d items are listed, and %d left out", len(out.Items), out.LeftOut)
+	}
+}
+
+// Rules: MCP-3.7
+func TestPeriodicJobsAreListedApartFromScheduledItems(t *testing.T) {
+	h := newHouse(t, "w").connect()
+	due := time.Now().Add(24 * time.Hour)
+	_, err := h.inbox.Import(t.Context(), strings.NewReader(fmt.Sprintf(`{"type":"header","format":"tundish-export","version":4}
+{"type":"periodic","queue":"reports","key":"nightly","due":%d,"seen_at":%d}
+{"type":"periodic","queue":"bills","key":"missed","due":1000,"seen_at":%[2]d}
+{"type":"end","lines":3}`, due.Unix(), time.Now().Unix())))
+	h.must(err)
+
+	want := []periodicOutput{{Queue: "reports", Key: "nightly", NextRun: due.Format(time.RFC3339)}}
+	if out := h.listScheduled(args{"queue": "reports"}); len(out.Items) != 0 || !slices.Equal(out.Periodic, want) {
+		t.Errorf("got %+v, want only %+v", out, want)
+	}
+	first := h.listScheduled(args{"limit": 1}).Periodic
+	if len(first) != 1 || first[0].NextRun != "" || !strings.HasPrefix(first[0].Explanation, "No program has published the run") {
+		t.Errorf("got %+v, want only the missed run", first)
 	}
 }

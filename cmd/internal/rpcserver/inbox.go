@@ -38,6 +38,7 @@ func (s *server) methodTable() map[string]method {
 		"set_paused":   typedMethod(s.setPaused),
 
 		"list_scheduled": typedMethod(s.ScheduledRows),
+		"list_periodic":  typedMethod(s.listPeriodic),
 		"unschedule":     typedMethod(s.Unschedule),
 	}
 }
