@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 )
 
-// A chat's back end lets its user send prompts, see those that wait, and retry or delete one. Put your own
+// A chat's back end lets its user send prompts, see those that wait, and look up, retry or delete one. Put your own
 // authentication in front of it. On SIGTERM, it finishes its running sends and requests.
 func ExampleInbox_Outbox_chat() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -79,6 +79,9 @@ func backend(prompts *outbox.Service) http.Handler {
 	handle("GET /{workspace}/{session}", func(r *http.Request, workspace, session string) (any, error) {
 		entries, err := prompts.List(r.Context(), workspace, session)
 		return append([]outbox.Entry{}, entries...), err // so that an empty list is [], and not null
+	})
+	handle("GET /{workspace}/{session}/sent/{clientID}", func(r *http.Request, workspace, session string) (any, error) {
+		return prompts.Lookup(r.Context(), workspace, session, r.PathValue("clientID")) // for a client that reconnects
 	})
 	handle("POST /{workspace}/{session}/{id}/retry", func(r *http.Request, workspace, session string) (any, error) {
 		options := outbox.RetryOptions{Resend: r.FormValue("resend") == "yes"}

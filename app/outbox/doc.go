@@ -38,8 +38,9 @@
 // Options.OnDelivered is for things that must not be missed, such as metering. It runs
 // at least once for each entry, even after a crash. A worker without it, such as tundish
 // outbox run, leaves the call for a worker that has it and has run within the last week.
-// The other hooks run only in the process that delivers. A process that only accepts can
-// call [Service.List].
+// [Service.Status] counts the calls that have failed. The other hooks run only in the process
+// that delivers. Any process can call [Service.List], or [Service.Lookup] to learn what has
+// become of one prompt.
 //
 // # Stores
 //

@@ -21,7 +21,7 @@ var (
 // error that are not stale, and then records a heartbeat. Workspaces that did not answer last time
 // have their own slots.
 func (w *worker) startSweeps(ctx context.Context) {
-	defer w.s.recordHeartbeat(ctx)
+	defer w.recordHeartbeat(ctx)
 	if w.s.ledger == nil && !slices.ContainsFunc(w.routes, func(r Route) bool { return r.Ledger != nil }) {
 		return
 	}

@@ -69,7 +69,7 @@ func isTested(topic string, block fence) bool {
 	case "yaml":
 		return isConfiguration(block) || topic == "sources" // the latter in adapters/config
 	case "go":
-		return slices.Contains([]string{"go", "go-service", "transactions", "workers"}, topic) // internal/test/librarytest
+		return slices.Contains([]string{"chat", "go", "go-service", "transactions", "workers"}, topic) // internal/test/librarytest
 	case "sql":
 		return topic == "go-service" // internal/test/librarytest
 	case "py":

@@ -2,6 +2,17 @@ package outbox
 
 import "time"
 
+// FailedHook describes a delivered entry whose hook has failed, and has not succeeded since.
+type FailedHook struct {
+	EntryID     string
+	Workspace   string
+	DeliveredAt time.Time
+	Error       string // of the last run that has ended
+}
+
+// MaxFailedHooks is how many failed hooks a report reads, so that its cost stays flat (OUT-7.14).
+const MaxFailedHooks = 1000
+
 // HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed. The
 // delivered hook is the callback that runs after an entry was delivered, and the claim keeps other
 // workers from running it at the same time.

@@ -6,9 +6,5 @@ import "time"
 // heartbeat much more often.
 const OverdueLimit = 10 * time.Minute
 
-// HeartbeatFigure is the name under which the store keeps the Unix millisecond of a worker's last
-// heartbeat.
-const HeartbeatFigure = "loop_ms"
-
 // IsOverdue reports whether [OverdueLimit] has passed since a time.
 func IsOverdue(since, now time.Time) bool { return now.Sub(since) >= OverdueLimit }

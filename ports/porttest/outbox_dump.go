@@ -46,6 +46,8 @@ func overview(r storage.OutboxReader) []string {
 		d.note("Holds of %q: %s", workspace, maybe(heldIn(r, workspace)))
 	}
 	d.note("DueHooks: %s", joined(hooks(r, moment(1<<40), 1000), recordLine))
+	d.note("FailedHooks: %+v", one(r.FailedHooks(1000)))
+	d.note("Dedupe: %s", maybe(found(r.Dedupe(home(), "e"))))
 	d.note("DueLanes: %v", dueLines(r, moment(50), moment(1<<40)))
 	for _, ms := range []int64{0, 21, 33, 1 << 40} {
 		d.note("Forgettable before %d: %v", ms, one(r.Forgettable(moment(ms))))

@@ -18,6 +18,7 @@ func hookTopics() []outboxTopic {
 		{"due hooks are selected by workspace", testDueHooksOfWorkspaces},
 		{"a claimed hook is not due", testClaimHook},
 		{"a settled hook is postponed or done", testSettleHook},
+		{"failed hooks are listed oldest first", testFailedHooks},
 		{"one of racing workers claims a hook", testHookRacers},
 		{"hook routes are stored and replaced", testHookRoutes},
 		{"no update of the hook routes is lost", testHookRoutesRacers},
@@ -316,4 +317,25 @@ func testHookRoutesRacers(t *testing.T, f OutboxFactory) {
 		})
 	})
 	same(t, "routes", len(answer(p.store.HookRoutes(t.Context()))(t)), racers)
+}
+
+// Rules: OUT-7.14
+func testFailedHooks(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	failed := func(id string, ms int64) storage.DeliveredRecord {
+		record := receipt(prompt(home(), id), moment(ms))
+		record.HookOwner, record.HookUntil, record.HookError = "a", moment(500), "failed — ü"
+		return record
+	}
+	oldest, tied, newest := failed("ob_2", 1), failed("ob_3", 1), failed("ob_1", 2)
+	p.deliver(newest, tied, oldest, receipt(prompt(home(), "ob_untried"), moment(0)))
+
+	p.view(func(r storage.OutboxReader) {
+		same(t, "all", one(r.FailedHooks(9)), []outbox.FailedHook{oldest.FailedHook(), tied.FailedHook(), newest.FailedHook()})
+		same(t, "up to a limit", one(r.FailedHooks(1)), []outbox.FailedHook{oldest.FailedHook()})
+	})
+	p.must(p.store.SettleHook(t.Context(), "ob_2", "a", true, time.Time{}, ""))
+	p.view(func(r storage.OutboxReader) {
+		same(t, "after a success", one(r.FailedHooks(1)), []outbox.FailedHook{tied.FailedHook()})
+	})
 }

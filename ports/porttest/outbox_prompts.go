@@ -40,8 +40,7 @@ func testPromptReader(t *testing.T, f OutboxFactory) {
 		same(t, "ids that end in a wildcard", one(r.IDsEndingIn("%", 9)), nil)
 
 		same(t, "last deliveries", one(r.LastDeliveries(9)), map[string]time.Time{"w": moment(32)})
-		same(t, "a figure", one(r.Figure("last")), 7)
-		same(t, "an unknown figure", one(r.Figure("absent")), 0)
+		same(t, "stored figures", one(r.StoredFigures()), map[string]int64{"sent": 1, "last": 7})
 	})
 	if !hasPromptReader {
 		t.Skip("the store's reader is no PromptReader")

@@ -33,6 +33,13 @@ func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 		same(t, "another case", found(w.Dedupe("D")), nil)
 	})
 	p.reopen()
+	p.view(func(r storage.OutboxReader) {
+		same(t, "in a snapshot", found(r.Dedupe(home(), "d")), &record)
+		same(t, "another id in a snapshot", found(r.Dedupe(home(), "D")), nil)
+		for _, lane := range neighbours() {
+			same(t, "another lane in a snapshot", found(r.Dedupe(lane, "d")), nil)
+		}
+	})
 
 	again := dedupe(home(), "d", "ob_2")
 	p.lane(home(), func(w storage.LaneWriter) {

@@ -74,6 +74,7 @@ func (emptyOutbox) DueLanes(_, _ time.Time, _ func(DueLane) bool) error { return
 func (emptyOutbox) Leases() ([]LaneLease, error)                        { return nil, nil }
 func (emptyOutbox) Entries(EntryQuery) ([]outbox.Entry, error)          { return nil, nil }
 func (emptyOutbox) Holds() ([]WorkspaceHold, error)                     { return nil, nil }
+func (emptyOutbox) FailedHooks(int) ([]outbox.FailedHook, error)        { return nil, nil }
 func (emptyOutbox) Forgettable(time.Time) (bool, error)                 { return false, nil }
 func (emptyOutbox) Figures() (map[string]int64, error)                  { return map[string]int64{}, nil }
 
@@ -83,4 +84,8 @@ func (emptyOutbox) DueLanesOf(_ func(string) bool, _, _ time.Time, _ func(DueLan
 
 func (emptyOutbox) DueHooks(_ WorkspaceFilter, _, _ time.Time, _ int) ([]DeliveredRecord, error) {
 	return nil, nil
+}
+
+func (emptyOutbox) Dedupe(outbox.Lane, string) (outbox.Dedupe, bool, error) {
+	return outbox.Dedupe{}, false, nil
 }

@@ -50,6 +50,8 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 		f.Text = subject + " may or may not have arrived"
 	case prompts.LongTurn:
 		f.Text = "an unfinished turn has held up " + subject + " for at least an hour; the agent may need an answer in opencode"
+	case prompts.CallbackFailing:
+		f.Text = "OnDelivered keeps failing for " + subject
 	case prompts.Unreadable:
 		f.Text = subject + " cannot be read"
 	case prompts.Retrying:
@@ -71,7 +73,7 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 		}
 	default:
 		f.About, f.Text = AboutOverdue, overdueText(survey, first, count)
-		if first.State == prompts.NoWorker {
+		if first.State == prompts.NoWorker && first.Steps[0].Command != nil {
 			f.Command, f.OtherCommand = first.Steps[0].Command, f.Command
 		}
 	}
@@ -103,10 +105,12 @@ func OutboxSummary(survey *prompts.Survey) string {
 }
 
 // workerSentence says whether a worker runs. It can only judge by the last heartbeat, which a worker leaves behind when
-// it exits (OUT-22.12).
+// it is killed (OUT-22.12).
 func workerSentence(survey *prompts.Survey) string {
 	ago := survey.Now.Unix() - survey.WorkerAt.Unix()
 	switch {
+	case !survey.WorkerRuns() && survey.ExitedAt.After(survey.WorkerAt):
+		return "No worker is running; the last one stopped " + humanize.Span(max(1, survey.Now.Unix()-survey.ExitedAt.Unix())) + " ago."
 	case survey.WorkerAt.IsZero():
 		return "No worker is running."
 	case ago <= 0:

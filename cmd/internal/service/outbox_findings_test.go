@@ -23,3 +23,17 @@ func TestSummarySaysWhatAHeartbeatMeans(t *testing.T) {
 		}
 	}
 }
+
+// Rules: OUT-22.12
+func TestSummarySaysThatTheLastWorkerHasExited(t *testing.T) {
+	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
+	for want, seenAt := range map[string]time.Time{
+		"No worker is running; the last one stopped 5 seconds ago.": {},
+		"A worker seems to be running; it was seen 30 seconds ago.": now.Add(-30 * time.Second), // another replica
+	} {
+		survey := prompts.NewSurvey(prompts.Facts{Now: now, WorkerAt: seenAt, ExitedAt: now.Add(-5 * time.Second), Config: outbox.DefaultConfig()})
+		if got := OutboxSummary(survey); got != "No prompts are waiting. "+want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

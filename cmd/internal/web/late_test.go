@@ -139,7 +139,7 @@ func TestPromptSaysWhichEarlierOneHoldsItBack(t *testing.T) {
 	r := newRig(t)
 	r.stopped("web", "ses", "the first")
 	r.changedPrompt(func(*outbox.Entry) {})
-	lacks(t, r.get("/outbox"), "earlier prompt")
+	inOrder(t, r.get("/outbox"), "hello", "earlier prompt "+prompts.ShortID(r.prompts[0]), "unless its worker lets it overtake")
 
 	strict := r.page.OutboxView()
 	strict.Settings.Routes = []worker.Route{{Order: worker.OrderStrict}}
@@ -151,7 +151,9 @@ func TestPromptSaysWhichEarlierOneHoldsItBack(t *testing.T) {
 		state.Survey, err = strict.Survey(ctx, "")
 		return state, err
 	}
-	inOrder(t, r.get("/outbox"), "hello", "it waits for the earlier prompt "+prompts.ShortID(r.prompts[0]))
+	page := r.get("/outbox")
+	inOrder(t, page, "hello", "it waits for the earlier prompt "+prompts.ShortID(r.prompts[0]))
+	lacks(t, page, "overtake")
 }
 
 // Rules: WEB-3.3

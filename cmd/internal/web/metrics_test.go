@@ -123,7 +123,7 @@ func TestWorkerServesTheMetricsOfTheOutbox(t *testing.T) {
 		r.must(err)
 		text, err := io.ReadAll(answer.Body)
 		r.must(err)
-		if got := figures(t, string(text)); len(got) != 15 || got["outbox_entries error"] != 1 {
+		if got := figures(t, string(text)); len(got) != 17 || got["outbox_entries error"] != 1 {
 			t.Error(got)
 		}
 		return answer.Body.Close()
@@ -144,10 +144,12 @@ func TestMetricsShowAStuckOutbox(t *testing.T) {
 	stuck.writeOutbox(outbox.Status{
 		OldestAt: time.Unix(1000, 0), LastLoopAt: time.Unix(2000, 0), Sweeps: map[string]int64{"rearmed": 3},
 		Leases: []outbox.ActiveLane{{Stale: true}, {}}, Holds: []outbox.ParkedWorkspace{{}},
+		FailedHooks: outbox.FailedHooks{Count: 7, OldestAt: time.Unix(4400, 0)},
 	}, now)
 	maps.Copy(want, map[string]int64{
 		"outbox_oldest_entry_seconds ": 4000, "outbox_last_loop_timestamp_seconds ": 2000, "outbox_swept_total rearmed": 3,
 		"outbox_leases ": 2, "outbox_stale_leases ": 1, "outbox_parked_workspaces ": 1,
+		"outbox_failed_hooks ": 7, "outbox_oldest_failed_hook_seconds ": 600,
 	})
 	if diff := cmp.Diff(want, figures(t, stuck.String())); diff != "" {
 		t.Error(diff)

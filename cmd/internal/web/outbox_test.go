@@ -27,7 +27,7 @@ func (r *rig) changedPrompt(change func(*outbox.Entry)) {
 func TestPageKnowsOfALostWorker(t *testing.T) {
 	r := newRig(t)
 	r.changedPrompt(func(e *outbox.Entry) { e.Status, e.SendToken, e.AttemptNo = outbox.StatusDelivering, "token", 1 })
-	inOrder(t, r.get("/outbox"), "web: worker lost (1 prompt)", "tundish outbox run", "hello", "worker lost")
+	inOrder(t, r.get("/outbox"), "web: worker lost (1 prompt)", "use the service or the command that normally sends", "hello", "worker lost")
 	inOrder(t, r.get("/"), `href="/outbox">a worker died or stalled`)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -68,4 +69,17 @@ func (r *reader) hookWorkspaces(filter storage.WorkspaceFilter) (names []string,
 		return nil, err
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !filter.Wants(name) }), nil
+}
+
+// FailedHooks implements [storage.OutboxReader].
+func (r *reader) FailedHooks(limit int) (failed []outbox.FailedHook, err error) {
+	const query = "SELECT id, workspace, delivered_ms, hook_error FROM outbox_delivered WHERE hook_error <> '' ORDER BY delivered_ms, id LIMIT ? + 0"
+	var hook outbox.FailedHook
+	var deliveredMS int64
+	err = r.tx.Scan(query, []any{limit}, []any{&hook.EntryID, &hook.Workspace, &deliveredMS, &hook.Error}, func() (bool, error) {
+		hook.DeliveredAt = fromMS(deliveredMS)
+		failed = append(failed, hook)
+		return true, nil
+	})
+	return failed, err
 }

@@ -97,6 +97,9 @@ ALTER TABLE outbox_delivered ADD receiver TEXT NOT NULL DEFAULT '';
 ALTER TABLE outbox_delivered ADD hook_error TEXT NOT NULL DEFAULT '';
 CREATE INDEX outbox_delivered_workspace ON outbox_delivered (workspace, hook_until_ms, delivered_ms, id) WHERE hook_done = 0;
 
+-- Lists the hooks that have failed. It has all columns that a report needs, because hook_error follows the prompt's text.
+CREATE INDEX outbox_delivered_failed ON outbox_delivered (delivered_ms, id, workspace, hook_error) WHERE hook_error <> '';
+
 -- ended_ms is when the prompt was delivered or dismissed, and the record is kept from then on. It used to be kept from
 -- its acceptance on, so no old record is forgotten sooner.
 DROP INDEX outbox_dedupe_final;

@@ -154,7 +154,8 @@ func survey(ctx context.Context, s *sqlstore.Store) error {
 		hooks, hooksErr := r.DueHooks(storage.WorkspaceFilter{}, at(99), at(999), 9)
 		_, forgetErr := r.Forgettable(at(99))
 		figures, figuresErr := r.Figures()
-		err := first(dueErr, entriesErr, leasesErr, holdErr, hooksErr, forgetErr, figuresErr)
+		_, failedErr := r.FailedHooks(9)
+		err := first(dueErr, entriesErr, leasesErr, holdErr, hooksErr, forgetErr, figuresErr, failedErr)
 		if err == nil && (due != 1 || len(entries) != 1 || len(hooks) != 1 || figures["entries.pending"] != 1) {
 			err = fmt.Errorf("%d lanes, entries %v, hooks %v, figures %v", due, entries, hooks, figures)
 		}

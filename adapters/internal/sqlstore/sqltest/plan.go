@@ -79,7 +79,8 @@ func checkPlan(t *testing.T, p Place, text string) {
 		t.Errorf("%s\n\treads every entry that awaits verification: %q", text, lines)
 	}
 	for _, line := range lines {
-		scan := strings.HasPrefix(line, "SCAN") && line != "SCAN CONSTANT ROW"
+		readsOnlyMatches := strings.HasSuffix(line, "COVERING INDEX outbox_delivered_failed") // the index has no other rows
+		scan := strings.HasPrefix(line, "SCAN") && line != "SCAN CONSTANT ROW" && !readsOnlyMatches
 		sort := strings.Contains(line, "TEMP B-TREE")
 		if scan && !whole && !clean && !check || sort && !whole && !hooks && !sends {
 			t.Errorf("%s\n\t%s", text, line)

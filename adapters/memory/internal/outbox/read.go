@@ -135,6 +135,19 @@ func (r reader) DueHooks(workspaces storage.WorkspaceFilter, now, beyond time.Ti
 	return due, nil
 }
 
+func (r reader) FailedHooks(limit int) (failed []outbox.FailedHook, _ error) {
+	records := r.delivered.Pick(func(d storage.DeliveredRecord) bool { return d.HookError != "" }, byDeliveryTime)
+	for _, d := range records[:min(limit, len(records))] {
+		failed = append(failed, d.FailedHook())
+	}
+	return failed, nil
+}
+
+func (r reader) Dedupe(lane outbox.Lane, clientMessageID string) (outbox.Dedupe, bool, error) {
+	record, ok := r.dedupes.Get(dedupeKey{lane, clientMessageID})
+	return record, ok, nil
+}
+
 func (r reader) Forgettable(before time.Time) (bool, error) {
 	for _, record := range r.delivered.Rows {
 		if recordExpired(record, before) {

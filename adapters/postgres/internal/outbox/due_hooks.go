@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -66,4 +67,13 @@ func (r reader) hookWorkspaces(filter storage.WorkspaceFilter) ([]string, error)
 		return nil, err
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !filter.Wants(name) }), nil
+}
+
+// FailedHooks implements [storage.OutboxReader].
+func (r reader) FailedHooks(limit int) ([]outbox.FailedHook, error) {
+	dest := func(hook *outbox.FailedHook) []any {
+		return []any{&hook.EntryID, &hook.Workspace, millisColumn{&hook.DeliveredAt}, &hook.Error}
+	}
+	return db.Collect(r.tx, dest, `
+SELECT id, workspace, delivered_ms, hook_error FROM outbox_delivered WHERE hook_error <> '' ORDER BY delivered_ms, id LIMIT $1`, limit)
 }

@@ -96,21 +96,24 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 // Holds implements [storage.OutboxReader].
 func (r reader) Holds() ([]storage.WorkspaceHold, error) { return slices.Clone(r.holds), nil }
 
+// Dedupe implements [storage.OutboxReader].
+func (r reader) Dedupe(lane outbox.Lane, clientMessageID string) (outbox.Dedupe, bool, error) {
+	return (&laneWriter{tx: r.tx, lane: lane}).Dedupe(clientMessageID)
+}
+
 // negativeIfInvalid stands for the column attempts in a query that reads no other counter. It is negative
 // if any of them is invalid, so that the entry counts as unreadable.
 const negativeIfInvalid = "least(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no)"
 
 // Figures implements [storage.OutboxReader].
 func (r reader) Figures() (map[string]int64, error) {
-	figures := map[string]int64{}
-	var name string
-	var value int64
-	err := r.tx.Rows([]any{&name, &value}, func() { figures[name] = value }, "SELECT name, value FROM outbox_figure ORDER BY name")
+	figures, err := r.StoredFigures()
 	if err != nil {
 		return nil, err
 	}
 
 	var row entryRow
+	var value int64
 	err = r.tx.Rows([]any{&row.Status, &row.ParkedFrom, &row.Attempts, &value}, func() { figures["entries."+row.entry().Readable().Status] += value }, `
 SELECT status, parked_from, `+negativeIfInvalid+`, count(*)
 FROM outbox_entry GROUP BY 1, 2, 3`)

@@ -313,6 +313,9 @@ CREATE INDEX outbox_dedupe_final ON outbox_dedupe (ended_ms) WHERE final <> '';
 -- Lets a worker find its own delivered hooks without reading those of other workspaces.
 CREATE INDEX outbox_delivered_workspace ON outbox_delivered (workspace, delivered_ms, id) WHERE NOT hook_done;
 
+-- Lists the delivered hooks that have failed.
+CREATE INDEX outbox_delivered_failed ON outbox_delivered (delivered_ms, id) WHERE hook_error <> '';
+
 
 -- The objects that were optional. A schema may have any of them. If the application has taken one of their names,
 -- the migration fails.

@@ -24,8 +24,9 @@ workspace with their cause and the next command. Those under WAITING need nobody
 yet. The list ends after two screens, unless you give --all.
 
 When piped, or with --json, print a summary: prompts by status, the oldest
-prompt, sweep totals, when a worker last polled, paused workspaces, and sessions
-with an active worker. "outbox show ID" explains one prompt.`,
+prompt, sweep totals, when a worker last polled, failed calls of a Go service's
+OnDelivered, paused workspaces, and sessions with an active worker.
+"outbox show ID" explains one prompt.`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -64,6 +65,15 @@ type statusJSON struct {
 	Leases     []laneLeaseJSON  `json:"leases"`
 	Holds      []holdJSON       `json:"holds"`
 	LastLoopAt string           `json:"lastLoopAt,omitempty"`
+
+	FailedHooks failedHooksJSON `json:"failedHooks,omitzero"`
+}
+
+type failedHooksJSON struct {
+	Count     int    `json:"count"`
+	OldestID  string `json:"oldestID"`
+	OldestAt  string `json:"oldestAt"`
+	LastError string `json:"lastError"`
 }
 
 type laneLeaseJSON struct {
@@ -87,6 +97,8 @@ func newStatusJSON(status outbox.Status) statusJSON {
 		OldestID: status.OldestID, OldestAt: timeTextOrEmpty(status.OldestAt), LastLoopAt: timeTextOrEmpty(status.LastLoopAt),
 		Leases: []laneLeaseJSON{}, Holds: []holdJSON{},
 	}
+	failed := status.FailedHooks
+	out.FailedHooks = failedHooksJSON{failed.Count, failed.OldestID, timeTextOrEmpty(failed.OldestAt), failed.LastError}
 	for _, l := range status.Leases {
 		out.Leases = append(out.Leases, laneLeaseJSON{l.WorkspaceID, l.SessionID, l.EntryID, l.Owner, int64(l.For / time.Second), l.Stale})
 	}
@@ -140,6 +152,12 @@ func statusLines(status outbox.Status) [][]string {
 		{"loop", timeText(status.LastLoopAt)},
 	}
 
+	if failed := status.FailedHooks; failed.Count > 0 {
+		lines = append(lines, []string{
+			"failed_hooks", fmt.Sprintf("count=%d", failed.Count), "oldest=" + domain.Escape(failed.OldestID),
+			"delivered=" + timeText(failed.OldestAt), "last_error=" + cli.Quoted(failed.LastError),
+		})
+	}
 	for _, h := range status.Holds {
 		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + formatDuration(h.For), "reason=" + cli.Quoted(h.Reason)})
 	}

@@ -24,8 +24,12 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 		return "its send was interrupted"
 	case AwaitsTurn, LongTurn:
 		return e.Reason
-	case Delivered, Sending:
+	case Delivered, Dismissed, Sending:
 		return ""
+	case Queued, NoWorker, NoRoute, Overdue:
+		if wait := s.waitBehind(e); wait.earlierID != "" {
+			return "it " + wait.describe(ShortID(wait.earlierID))
+		}
 	}
 	if outbox.HasTurnMark(e) { // its Reason is only that it waits, which is not why it is in this state
 		return plainError(e.LastError)

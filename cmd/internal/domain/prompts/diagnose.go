@@ -19,6 +19,7 @@ const (
 	Sending    State = "sending"
 	Verifying  State = "verifying"
 	Delivered  State = "delivered"
+	Dismissed  State = "dismissed"
 )
 
 // These are the troubles.
@@ -36,6 +37,8 @@ const (
 	ParkedInDoubt  State = "parked, in doubt"
 	Unreadable     State = "unreadable"
 	SessionFull    State = "session full" // only of a [Group]
+
+	CallbackFailing State = "callback failing" // the prompt was delivered, but OnDelivered has failed for it
 )
 
 // Word returns the state as screens show it. They call a parked workspace "paused", so that nobody takes its prompts
@@ -98,6 +101,8 @@ func (s *Survey) judge(e outbox.Entry) (State, Urgency) {
 	switch {
 	case e.Status == outbox.StatusDelivered:
 		return Delivered, Fine
+	case e.Status == outbox.StatusDismissed:
+		return Dismissed, Fine
 	case e.Status == outbox.StatusUnreadable:
 		return Unreadable, Stuck
 	case isTaken && lease.Expired(s.Now):

@@ -10,6 +10,8 @@ func (s *Survey) Explain(e outbox.Entry) string {
 	switch state {
 	case Delivered:
 		return "Its receiver has accepted it."
+	case Dismissed:
+		return "It was deleted from the outbox, and is not sent any more."
 	case AwaitsTurn:
 		return "It waits until the session's agent has finished its turn."
 	case LongTurn:
@@ -21,7 +23,7 @@ func (s *Survey) Explain(e outbox.Entry) string {
 	case Unreadable:
 		return "Its record is damaged. outbox dismiss deletes it."
 	case WorkerLost:
-		return "Its worker has died or stalled. It waits for the next one, which outbox run starts."
+		return "Its worker has died or stalled. It waits for the next one" + s.howToStartWorker(e)
 	case Parked, ParkedInDoubt:
 		text := "Its workspace is paused, so it waits for outbox unpark."
 		if s.HasParkedInDoubt(e.WorkspaceID) {
@@ -35,14 +37,17 @@ func (s *Survey) Explain(e outbox.Entry) string {
 // explainWait says what a prompt waits for that a worker can deliver without the user.
 func (s *Survey) explainWait(e outbox.Entry) string {
 	_, isLeased := s.Leases[e.Lane()]
-	text := "It waits for a worker, which outbox run starts."
+	wait := s.waitBehind(e)
+	text := "It waits for a worker" + s.howToStartWorker(e)
 	switch {
 	case e.Sending():
 		return "A worker has begun to send it, and has stored no outcome yet."
-	case s.blockerOf(e) != "":
-		return "It waits for the prompt " + s.blockerOf(e) + "."
+	case wait.isCertain:
+		return "It waits for the prompt " + wait.earlierID + "."
 	case isLeased && e.Status == outbox.StatusPending:
 		return "It waits until the session's running send has ended."
+	case wait.earlierID != "":
+		return "It " + wait.describe(wait.earlierID) + "."
 	case e.Status == outbox.StatusVerifying:
 		text = "A worker must find out whether its last send arrived."
 	case e.NextAttemptAt.After(s.Now):
@@ -52,7 +57,15 @@ func (s *Survey) explainWait(e outbox.Entry) string {
 	}
 
 	if !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0 {
-		text += " The configuration has no route for the workspace " + e.WorkspaceID + ", so only a worker with a matching --deliver sends it."
+		text += " The configuration has no route for the workspace " + e.WorkspaceID + ", so only a worker with a route of its own sends it."
 	}
 	return text
+}
+
+// howToStartWorker ends a sentence whose last words name a worker.
+func (s *Survey) howToStartWorker(e outbox.Entry) string {
+	if s.mayHaveOwnWorker(e) {
+		return "."
+	}
+	return ", which outbox run starts."
 }

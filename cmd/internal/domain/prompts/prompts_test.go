@@ -64,6 +64,12 @@ func sending(c *scene) {
 	c.e.Status, c.e.SendToken, c.e.LastAttemptAt = outbox.StatusDelivering, "t", c.e.AcceptedAt
 }
 
+func neverSeen(c *scene) { c.WorkerAt = time.Time{} }
+
+func exited(seconds int) change {
+	return func(c *scene) { c.WorkerAt, c.ExitedAt = time.Time{}, ago(seconds) }
+}
+
 // leased gives a session a lease for a prompt, which was last renewed some seconds ago.
 func leased(session, id string, seconds int) change {
 	return func(c *scene) {
@@ -104,6 +110,7 @@ func TestEachSituationHasItsTroubleAndCommand(t *testing.T) {
 	}{
 		"new":                      {nil, Queued, Fine, ""},
 		"delivered":                {with{status(outbox.StatusDelivered), held("")}, Delivered, Fine, ""},
+		"dismissed":                {with{status(outbox.StatusDismissed), held("")}, Dismissed, Fine, ""},
 		"long turn":                {with{aged(9000), seen(9000), sending, leased("s", testID, 19)}, Sending, Fine, ""},
 		"long turn after outage":   {with{unavailable(9), sending, leased("s", testID, 0)}, Sending, Fine, ""},
 		"behind a long turn":       {with{aged(9000), leased("s", "first", 0)}, Queued, Fine, ""},
@@ -120,7 +127,7 @@ func TestEachSituationHasItsTroubleAndCommand(t *testing.T) {
 		"outage beside deliveries": {with{unavailable(5), delivered("w", 0)}, Retrying, Stuck, ""},
 		"stopped worker":           {with{seen(122), aged(599)}, NoWorker, Passing, "run"},
 		"forgotten worker":         {with{seen(122), aged(600)}, NoWorker, Stuck, "run"},
-		"unknown receiver":         {with{seen(122), unconfigured}, NoWorker, Passing, "run --deliver RECEIVER"},
+		"unknown receiver":         {with{neverSeen, unconfigured}, NoWorker, Passing, "run --deliver RECEIVER"},
 		"routes in code":           {with{aged(599), unconfigured}, Queued, Fine, ""},
 		"not taken":                {with{aged(600)}, Overdue, Stuck, "run"},
 		"no route, new":            {with{unrouted, aged(4)}, Queued, Fine, ""},

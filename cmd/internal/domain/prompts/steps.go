@@ -46,7 +46,7 @@ func (s *Survey) stepsFor(e outbox.Entry, state State) []Step {
 	case NoWorker:
 		return []Step{s.workerStep(e, "No worker is running. Start one")}
 	case NoRoute:
-		return []Step{step("No configured route matches this workspace. If its name is right, add one under outbox.routes, and restart the worker:", "run")}
+		return []Step{step("No configured route matches this workspace. If a service of yours has the route in its code, check that service. Otherwise, if the name is right, add a route under outbox.routes, and restart the worker:", "run")}
 	case Overdue:
 		return []Step{s.workerStep(e, "The worker has stopped, is too busy, or has no route for this workspace. Check its log, or start another")}
 	case LongTurn:
@@ -122,10 +122,20 @@ func (s *Survey) retrySteps(e outbox.Entry, text string) []Step {
 // workerStep ends a sentence with the command that starts a worker for a prompt. Without a configured
 // route, only the user knows the receiver.
 func (s *Survey) workerStep(e outbox.Entry, text string) Step {
-	if s.RouteOf(e.WorkspaceID).Exists {
+	switch {
+	case s.RouteOf(e.WorkspaceID).Exists:
 		return step(text+":", "run")
+	case s.mayHaveOwnWorker(e):
+		return Step{Text: text + ". The configuration has no route for this workspace, so use the service or the command that normally sends its prompts."}
 	}
 	return step(text+", in your own service or with the workspace's RECEIVER, such as mail: for an agent, or a URL:", "run", "--deliver", "RECEIVER")
+}
+
+// mayHaveOwnWorker reports whether a prompt's route may be known only to its worker, as in a Go service. Any other
+// worker would ignore that route's order and verifier (OUT-22.14).
+func (s *Survey) mayHaveOwnWorker(e outbox.Entry) bool {
+	hasWorked := s.HasSeenWorker() || e.AttemptNo > 0 || s.sessions[e.Lane()].wasTried
+	return hasWorked && !s.RouteOf(e.WorkspaceID).Exists
 }
 
 // fullSessionSteps is for a session that refuses new prompts.

@@ -13,11 +13,13 @@ import (
 // Facts describes an outbox at one moment, apart from its prompts.
 type Facts struct {
 	Now      time.Time
-	WorkerAt time.Time // when a worker was last seen; zero if never
+	WorkerAt time.Time // when a worker was last seen that has not exited since; zero if there is none
+	ExitedAt time.Time // when a worker last exited cleanly; zero if never
 	Leases   map[outbox.Lane]outbox.Lease
 	Holds    map[string]outbox.Hold // by workspace
 
 	DeliveredAt map[string]time.Time // the last delivery of each workspace, if it is known
+	FailedHooks []outbox.FailedHook  // the oldest first, and at most outbox.MaxFailedHooks
 
 	// These come from the reader's configuration. A worker may have other settings.
 	Config    outbox.Config // complete
@@ -96,7 +98,12 @@ func (s *Survey) WorkerRuns() bool {
 	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) < silence
 }
 
-// IsWorkerOnTime reports whether a worker is busy, or has missed no heartbeat. One that has just exited still counts.
+// HasSeenWorker reports whether a worker is known to have run on this outbox.
+func (s *Survey) HasSeenWorker() bool {
+	return !s.WorkerAt.IsZero() || !s.ExitedAt.IsZero() || len(s.DeliveredAt) > 0
+}
+
+// IsWorkerOnTime reports whether a worker is busy, or has missed no heartbeat. One that was just killed still counts.
 func (s *Survey) IsWorkerOnTime() bool {
 	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) <= s.Config.ParkedSweepInterval+s.Config.Tick
 }
@@ -182,7 +189,7 @@ func (s *Survey) Workspaces() []string {
 func (s *Survey) Groups() []Group {
 	// A Go service can raise the cap in its code. A session beyond the default shows that it has.
 	isCapUnknown := s.exceedsCap && s.Config.Cap == outbox.DefaultConfig().Cap
-	groups := make([]Group, 0, len(s.groups))
+	groups := s.callbackGroups()
 	for _, stored := range s.groups {
 		group := *stored
 		switch {

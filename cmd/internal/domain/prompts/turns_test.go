@@ -15,6 +15,7 @@ func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
 		return func(c *scene) { c.e = outbox.MarkBusy(outbox.MarkBusy(c.e, ago(seconds)), now).WithNotes() }
 	}
 	waiting := outbox.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now).WithNotes()
+	const behindFirst = "it waits for the earlier prompt first of its session"
 	for name, want := range map[string]struct {
 		changes  []change
 		state    State
@@ -25,7 +26,7 @@ func TestAPromptThatAwaitsATurnIsNoTroubleForAnHour(t *testing.T) {
 		"an hour":                 {changes: []change{waited(3600)}, state: LongTurn, cause: outbox.ReasonInTurn, sessions: 1},
 		"after many other turns":  {changes: []change{marked(59)}, state: AwaitsTurn, cause: outbox.ReasonInTurn, sessions: 1},
 		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: outbox.ReasonInTurn, sessions: 1},
-		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, sessions: 1},
+		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, cause: behindFirst, sessions: 1},
 		"the worker is gone":      {changes: []change{marked(100), seen(150)}, state: NoWorker},
 		"no worker asks any more": {changes: []change{marked(600)}, state: Overdue},
 		"paused":                  {changes: []change{marked(0), held("deploy")}, state: Parked, cause: "deploy"},

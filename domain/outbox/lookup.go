@@ -1,0 +1,42 @@
+package outbox
+
+import (
+	"slices"
+	"time"
+)
+
+// State says what has become of a prompt, as far as its client cares.
+type State string
+
+// The values of State.
+const (
+	StateWaiting   State = "waiting"       // it is still in the outbox, in any status
+	StateDelivered State = StatusDelivered // its receiver has it
+	StateDismissed State = StatusDismissed // it was deleted from the outbox
+	StateUnknown   State = "unknown"       // it was never accepted, or has been forgotten
+)
+
+// Fate is what the outbox knows about a client message id. Only State is set for an unknown one.
+type Fate struct {
+	State      State     `json:"state"`
+	ID         string    `json:"id,omitempty"` // of the entry
+	AcceptedAt time.Time `json:"acceptedAt,omitzero"`
+	EndedAt    time.Time `json:"endedAt,omitzero"` // when it was delivered or dismissed
+	Entry      *Entry    `json:"entry,omitempty"`  // nil unless it is waiting; StatusError means that it waits for a person
+}
+
+// Fate returns what has become of the record's prompt (OUT-9.4). lane must have the entries of the same snapshot,
+// unless Final is set.
+func (d Dedupe) Fate(lane []Entry) Fate {
+	fate := Fate{State: State(d.Final), ID: d.EntryID, AcceptedAt: d.AcceptedAt, EndedAt: d.EndedAt}
+	if d.Final != "" {
+		return fate
+	}
+
+	at := slices.IndexFunc(lane, func(e Entry) bool { return e.ID == d.EntryID })
+	if at < 0 { // only damage separates a record from its entry
+		return Fate{State: StateUnknown}
+	}
+	fate.State, fate.Entry = StateWaiting, &lane[at]
+	return fate
+}
