@@ -11,6 +11,7 @@ from ._consumer import Consumer
 from ._guesses import AdvisesOnMethods
 from ._handlers import DeadLetter, Delivery, Tasks
 from ._job import Job, cancel_jobs, find_job
+from ._lookup import Fate, lookup
 from ._mail import AsyncMail, _fields
 from ._run import _await
 from ._scheduled import PeriodicJob, Scheduled, list_periodic, list_scheduled, unschedule
@@ -119,6 +120,10 @@ class AsyncBox(AdvisesOnMethods):
     async def cancel(self, queue: str, key: str) -> int:
         """Like Box.cancel."""
         return await _await(cancel_jobs(self._core, queue, key))
+
+    async def lookup(self, workspace: str, session: str, client_id: str) -> Fate:
+        """Like Box.lookup."""
+        return await _await(lookup(self._core, workspace, session, client_id))
 
     async def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
         """Like Box.list_scheduled."""

@@ -40,6 +40,7 @@ func (s *server) methodTable() map[string]method {
 		"list_scheduled": typedMethod(s.ScheduledRows),
 		"list_periodic":  typedMethod(s.listPeriodic),
 		"unschedule":     typedMethod(s.Unschedule),
+		"lookup":         typedMethod(s.lookup),
 	}
 }
 

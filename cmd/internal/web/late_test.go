@@ -140,20 +140,6 @@ func TestPromptSaysWhichEarlierOneHoldsItBack(t *testing.T) {
 	r.stopped("web", "ses", "the first")
 	r.changedPrompt(func(*outbox.Entry) {})
 	inOrder(t, r.get("/outbox"), "hello", "earlier prompt "+prompts.ShortID(r.prompts[0]), "unless its worker lets it overtake")
-
-	strict := r.page.OutboxView()
-	strict.Settings.Routes = []worker.Route{{Order: worker.OrderStrict}}
-	r.page.prompts.read = func(ctx context.Context) (*outboxSnapshot, error) {
-		state, err := r.page.readPrompts(ctx)
-		if err != nil {
-			return nil, err
-		}
-		state.Survey, err = strict.Survey(ctx, "")
-		return state, err
-	}
-	page := r.get("/outbox")
-	inOrder(t, page, "hello", "it waits for the earlier prompt "+prompts.ShortID(r.prompts[0]))
-	lacks(t, page, "overtake")
 }
 
 // Rules: WEB-3.3

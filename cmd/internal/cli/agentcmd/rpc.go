@@ -21,7 +21,7 @@ on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
 consume, finish, job, cancel, dead_letters, unpark, set_paused, list_scheduled,
-list_periodic, unschedule, agents and version.
+list_periodic, unschedule, lookup, agents and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
@@ -35,7 +35,8 @@ written. The command stops at the end of standard input, or at SIGTERM or SIGINT
 
 A leased item has "attempt". Pass it to nack and extend if workers share a name.
 publish_many takes "queue" and up to 10000 "items", each with the other parameters of
-publish. It stores all or none. subscribe takes "name" and the rules.
+publish. It stores all or none. subscribe takes "name" and the rules. lookup takes
+"workspace", "session" and "client_id", and returns the "state" of that outbox prompt.
 
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
 order_by_key, workers, backoff, drain, timeout and delete_after; see tundish docs
