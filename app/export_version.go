@@ -5,7 +5,6 @@ import (
 
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // chooseVersion returns the lowest version that is still written and can hold the export, so that earlier releases
@@ -15,28 +14,24 @@ func (e *exporter) chooseVersion(r txn.Reader) (int, error) {
 		return historyVersion, nil
 	}
 
-	searched := map[string]bool{} // only a queue with a subscription can have failures
-	for _, sub := range e.subscriptions {
-		if searched[sub.Rules.Queue] {
-			continue
-		}
-		searched[sub.Rules.Queue] = true
-
-		found, err := e.queueHasHistory(r, sub.Rules.Queue)
-		if err != nil {
-			return 0, err
-		}
-		if found {
-			return historyVersion, nil
-		}
+	found, err := e.findHistory(r)
+	if err != nil {
+		return 0, err
+	}
+	if found {
+		return historyVersion, nil
 	}
 	return pausesVersion, nil
 }
 
-// queueHasHistory is hasHistory for all items of a queue. It reads no payloads, and stops at the first find.
-func (e *exporter) queueHasHistory(r txn.Reader, queue string) (found bool, _ error) {
+// findHistory is hasHistory for all exported items. It stops at the first batch that has one.
+func (e *exporter) findHistory(r txn.Reader) (found bool, _ error) {
+	if len(e.subscriptions) == 0 {
+		return false, nil
+	}
+
 	var pending []int64
-	err := r.Scan(storage.Scan{Queue: queue, HeadsOnly: true}, func(item inbox.Item) (_ bool, err error) {
+	err := e.scanItems(r, func(item inbox.Item) (_ bool, err error) {
 		pending = append(pending, item.ID)
 		if len(pending) < exportItems {
 			return true, nil
