@@ -152,7 +152,8 @@ func TestChangingManyLeasesTakesFewRoundTripsUnderTheLock(t *testing.T) {
 	var export strings.Builder
 	err = errors.Join(err, onlyError(s.Export(t.Context(), app.Export{}, &export)))
 	reasons += strings.Count(export.String(), `"error":"503"`)
-	if trips := s.meter.Trips() - before; err != nil || reasons != 2*many || trips > many/4 {
+	const reasonsPerJob = 3 // the list has the last of its two errors, and the export has both
+	if trips := s.meter.Trips() - before; err != nil || reasons != reasonsPerJob*many || trips > many/4 {
 		t.Errorf("a list and an export found %d reasons in %d round trips: %v", reasons, trips, err)
 	}
 
