@@ -33,7 +33,8 @@ the next pull starts:
 --to subscription:OTHER starts where another subscription to the same queue is,
 as a renamed worker needs. If OTHER leases its jobs, this is refused while any of
 them is running, retrying or dead. It takes over no acks, so a job that was
-acked beyond that position is delivered again.
+acked beyond that position is delivered again. OTHER cannot be NAME itself; that
+error gives the --to that continues where another subscriber of NAME is.
 
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
@@ -83,7 +84,7 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 
 	return env.WithExisting(ctx, func(in *app.Internal) error {
 		if isOther {
-			if request.To, err = service.PlaceOf(ctx, in, other, request); err != nil {
+			if request.To, err = service.PlaceOf(ctx, in, other, request, env.CommandLine); err != nil {
 				return err
 			}
 		}
