@@ -47,6 +47,7 @@ var _ app.Recipient = (*mailPull)(nil)
 //
 // A session's hooks and its waiter can run at the same time, so jobs are leased only under the lock of that
 // list, which must be taken before the inbox's. Most pulls find no jobs, so the first goes without it (JOB-1.1).
+// A hook without a session has no such list, so the inbox counts its subscriber's leases instead (JOB-1.7).
 func (m *mailPull) run(ctx context.Context) (app.Handover, error) {
 	m.text = mailText{session: m.session, program: cmp.Or(m.request.Program, inbox.Program)}
 	m.request.MaxBytes = max(inbox.MinMaxBytes, m.maxBytes-m.text.leadBytes())
@@ -54,6 +55,7 @@ func (m *mailPull) run(ctx context.Context) (app.Handover, error) {
 
 	hasList := m.session.Key != ""
 	m.mayLeaseJobs = !hasList
+	m.request.Control.CountsLeases = !hasList
 	if hasList {
 		m.request.Control.Allowance = sessionAllowance(m.registry.Records, m.session)
 	}

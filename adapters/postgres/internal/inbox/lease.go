@@ -42,7 +42,7 @@ const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND N
 func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
 	wantsExhausted := q.State == storage.OpenLease && q.Ended != nil && q.MinAttempts > 0
-	hasOtherConditions := q.Item != 0 || q.BelowAttempts != 0
+	hasOtherConditions := q.Item != 0 || q.Owner != "" || q.BelowAttempts != 0
 	if wantsExhausted && !hasOtherConditions {
 		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhaustedLeasesSQL, "$%d", "$%d", "$%d", "$%d")+"))",
 			subscription, q.MinAttempts, q.Ended.UntilAtMost, q.Ended.GrantedAfter)
@@ -52,6 +52,9 @@ func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c.add("subscription = ANY(ARRAY[$%d::text])", subscription)
 	if q.Item != 0 {
 		c.add("item = $%d", q.Item)
+	}
+	if q.Owner != "" {
+		c.add("owner = $%d", q.Owner)
 	}
 	switch q.State {
 	case storage.OpenLease:
@@ -93,7 +96,7 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 	}
 
 	wantsFirstEnded := query.State == storage.OpenLease && query.Ended != nil && query.Limit > 0
-	hasOtherConditions := query.Item != 0 || query.MinAttempts != 0
+	hasOtherConditions := query.Item != 0 || query.Owner != "" || query.MinAttempts != 0
 	if wantsFirstEnded && !hasOtherConditions {
 		if leases, err := r.endedAmongFirst(subscription, query); err != nil || len(leases) == query.Limit {
 			return leases, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,11 +21,15 @@ func TestAdviceToAckFitsTheBudgetAndCostsNoItem(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := newDesk(t, dir)
 		in, ctx, published := d.inbox(t), context.Background(), 0
+		var jobQueues []string
 		for q := range rapid.IntRange(1, 4).Draw(t, "subscriptions") {
 			rules := inbox.DefaultRules("q" + strconv.Itoa(q))
 			rules.Consume, rules.Share = inbox.OnAck, rapid.SampledFrom([]inbox.Share{inbox.All, inbox.One}).Draw(t, "share")
 			if _, err := in.Subscribe(ctx, app.Subscribe{Name: rules.Queue, Subscriber: "fixer", Rules: &rules}); err != nil {
 				t.Fatal(err)
+			}
+			if rules.Share == inbox.One {
+				jobQueues = append(jobQueues, rules.Queue)
 			}
 			for range rapid.IntRange(1, 4).Draw(t, "items") {
 				payload := strconv.Quote(strings.Repeat("x", rapid.IntRange(1, 3000).Draw(t, "length")))
@@ -48,6 +53,23 @@ func TestAdviceToAckFitsTheBudgetAndCostsNoItem(t *testing.T) {
 				t.Fatalf("with a budget of %d, the hook prints %d bytes:\n%s", budget, len(text), text)
 			}
 			delivered += strings.Count(text, "\n[q")
+			ackJobs(t, in, text, jobQueues)
 		}
 	})
+}
+
+// ackJobs acks the items of some queues in a hook's text, so that the next hook brings further jobs (JOB-1.7).
+func ackJobs(t *rapid.T, in *app.Internal, text string, queues []string) {
+	for _, tag := range regexp.MustCompile(`\n\[(q\d)#(\d+)`).FindAllStringSubmatch(text, -1) {
+		if !slices.Contains(queues, tag[1]) {
+			continue
+		}
+		id, err := strconv.ParseInt(tag[2], 10, 64)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := in.Ack(t.Context(), app.Ack{Item: id, Subscriber: "fixer"}); err != nil {
+			t.Fatal(err)
+		}
+	}
 }

@@ -20,7 +20,8 @@ func Wait(env *cli.Env) *cobra.Command {
 		Use:   "wait [NAME | --due] --as WHO",
 		Short: "Wait until there is something to pull",
 		Long: `Wait until the equivalent pull would deliver an item, then exit 0 without
-delivering it. Exit 1 on timeout.
+delivering it. Exit 1 on timeout. That is a pull without --hook, so wait also
+returns for a job that a hook would hold back because of --limit.
 
 If the database does not exist yet, wait for it. If it exists but lacks the
 subscription, that is an error.`,

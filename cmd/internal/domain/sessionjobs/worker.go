@@ -99,7 +99,7 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
 	if w.BarredAt != 0 || w.IsFull(sub) {
 		return jobs.Allowance{IsFull: true}
 	}
-	allowance := jobs.Allowance{Limit: max(0, w.limitOf(sub)-w.countHeld(sub.Name))}
+	allowance := w.allowanceWithinLimit(sub)
 	for _, declined := range w.Declined {
 		if declined.Subscription == sub.Name && now < declined.Until {
 			allowance.Declined = append(allowance.Declined, declined.Item)
@@ -111,7 +111,11 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
 // IsFull reports whether the worker holds as many jobs of a subscription as it may. Without a limit, that is
 // as soon as it holds any. After too many failures, it must first show with those that it can finish a job.
 func (w Worker) IsFull(sub inbox.Subscription) bool {
-	return w.Failures >= MaxFailures || w.countHeld(sub.Name) >= max(1, w.limitOf(sub))
+	return w.Failures >= MaxFailures || w.allowanceWithinLimit(sub).IsFull
+}
+
+func (w Worker) allowanceWithinLimit(sub inbox.Subscription) jobs.Allowance {
+	return jobs.AllowanceWithin(w.limitOf(sub), w.countHeld(sub.Name))
 }
 
 func (w Worker) limitOf(sub inbox.Subscription) int64 {
