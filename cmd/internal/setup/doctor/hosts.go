@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/host"
-	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
@@ -38,8 +37,12 @@ func (d *diagnosis) checkHosts(ctx context.Context, hosts []settings.Settings) e
 	case anyHooked:
 		d.checkRecordsWritable()
 	case d.options.Host != "" || d.options.Restored: // an administrator's machine needs no hook
-	case d.usesOnlyQueues:
-		d.add("hooks", settings.Note, "no host has a hook of tundish, and queues need none",
+	case d.servesOnlyPrograms():
+		reason := "queues need none"
+		if len(d.queues) == 0 {
+			reason = "the outbox needs none"
+		}
+		d.add("hooks", settings.Note, "no host has a hook of tundish, and "+reason,
 			"to connect an agent, run "+firstInitLine(ctx, d.deps.Deps, place.ForUser()))
 	default:
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",
@@ -48,11 +51,12 @@ func (d *diagnosis) checkHosts(ctx context.Context, hosts []settings.Settings) e
 	return nil
 }
 
-// usesOnlyQueues reports whether an inbox has queues, and none of them is for an agent (SETUP-6.9).
-func usesOnlyQueues(all service.Directory) bool {
-	queues := all.QueueNames()
+// servesOnlyPrograms reports whether the database's queues or its outbox are in use, and no queue is for an agent
+// (SETUP-6.9).
+func (d *diagnosis) servesOnlyPrograms() bool {
+	isInUse := len(d.queues) > 0 || d.usesOutbox
 	isForAgents := func(queue string) bool { return inbox.MailboxOwner(queue) != "" || queue == inbox.WatchQueue }
-	return len(queues) > 0 && !slices.ContainsFunc(queues, isForAgents)
+	return isInUse && !slices.ContainsFunc(d.queues, isForAgents)
 }
 
 // checkHost checks the hooks of one host in the user's files and in the project's, and reports whether it has
