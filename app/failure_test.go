@@ -99,7 +99,7 @@ func TestUnparkStartsANewRound(t *testing.T) {
 		h.publish("q", "1")
 		h.leaseAndNack("first")
 		h.leaseAndNack("")
-		h.equal("after a nack without a reason", h.fate(1), "2 parked: first")
+		h.equal("after a nack without a reason", h.fate(1), "2 parked")
 
 		_, err := h.Unpark(h.Context(), app.Unpark{Subscription: "s", Items: []int64{1}})
 		h.must(err)
@@ -107,13 +107,14 @@ func TestUnparkStartsANewRound(t *testing.T) {
 		h.equal("before the round's first error", h.fate(1), "1")
 		h.leaseAndNack("second")
 		h.equal("after it", h.fate(1), "2 parked: second")
-		h.equal("stored", h.storedFailures(store), "round 1, attempt 1: error of w (ended); round 2, attempt 2: error of w")
+		h.equal("stored", h.storedFailures(store), "round 1, attempt 1: error of w (ended); round 1, attempt 2: error of w (ended); "+
+			"round 2, attempt 1: error of w; round 2, attempt 2: error of w")
 	})
 }
 
 // Rules: ACK-4.4
 func TestAJobThatIsLeasedAfreshShowsNoOldError(t *testing.T) {
-	inBubble(t, func(h *house, _ *slowStore) {
+	inBubble(t, func(h *house, store *slowStore) {
 		h.subscribe("s", "w", jobRules())
 		h.publish("q", "1")
 		h.leaseAndNack("old")
@@ -123,6 +124,7 @@ func TestAJobThatIsLeasedAfreshShowsNoOldError(t *testing.T) {
 		h.must(err)
 		h.leaseAndNack("")
 		h.equal("fate", h.fate(1), "1")
+		h.equal("stored", h.storedFailures(store), "round 1, attempt 1: error of w (ended); round 2, attempt 1: error of w")
 	})
 }
 

@@ -7,16 +7,16 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Failure records why one attempt to process an item did not succeed, as reported with a nack or by a consumer's
-// handler (ACK-4). The failures of an item in a subscription are its history, which is deleted with either of them.
+// Failure records why one attempt to process an item did not succeed (ACK-4). The failures of an item in a subscription
+// are its [History], which is deleted with either of them.
 //
 // A history is divided into rounds. A round ends when the job starts afresh, as an unparked dead letter does.
 type Failure struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"-"`
 	Attempt      int64  `json:"attempt"`
-	At           int64  `json:"at"` // Unix seconds
-	Error        string `json:"error"`
+	At           int64  `json:"at"`    // Unix seconds
+	Error        string `json:"error"` // empty after a nack without a reason
 
 	Kind  FailureKind `json:"-"`
 	Owner string      `json:"-"` // the subscriber that held the lease; empty if that is unknown
@@ -36,6 +36,20 @@ const (
 	Postponed       FailureKind = "postponed" // the handler asked to get the item again later
 	LeaseLost       FailureKind = "lost"      // the lease ran out without a result
 )
+
+// Word returns the kind as screens show it.
+func (k FailureKind) Word() string {
+	switch k {
+	case FailedWithError:
+		return "failed"
+	case LeaseLost:
+		return "lease lost"
+	}
+	return string(k)
+}
+
+// LostLeaseText is the Error of a failure of the kind [LeaseLost].
+const LostLeaseText = "the lease ended without a result"
 
 // RecentFailures is how many of its latest failures a history keeps.
 const RecentFailures = 4
@@ -90,28 +104,8 @@ func AppendFailure(history []Failure, f Failure) []Failure {
 	return append(kept, f)
 }
 
-// LastErrors returns the last error of each lease's job in its current round, in the order of the leases. Jobs without
-// one are left out. failures has the histories of those jobs, each by number, and may include others (ACK-4).
-func LastErrors(leases []Lease, failures []Failure) []Failure {
-	type job struct {
-		subscription string
-		item         int64
-	}
-	last := map[job]Failure{}
-	for _, f := range failures {
-		if f.Kind == FailedWithError && !f.RoundEnded {
-			last[job{f.Subscription, f.Item}] = f
-		}
-	}
-
-	var found []Failure
-	for _, l := range leases {
-		if f, ok := last[job{l.Subscription, l.Item}]; ok {
-			found = append(found, f)
-		}
-	}
-	return found
-}
+// IsLost reports whether the lease has run out by now, while its owner had neither acked the item nor given it back.
+func (l Lease) IsLost(now int64) bool { return l.Owner != "" && !l.Parked && !l.Live(now) }
 
 // MayHaveFailed reports whether the item may have been given back before, so that its current round
 // may have a [Failure].

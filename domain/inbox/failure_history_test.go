@@ -77,28 +77,3 @@ func TestAHistoryIsBoundedAndShowsWhenItsRoundBegan(t *testing.T) {
 		}
 	}
 }
-
-// Rules: ACK-4.1, ACK-4.4
-func TestLastErrorsAreThoseOfTheCurrentRound(t *testing.T) {
-	for events, want := range map[string]int64{"": 0, "e": 1, "ee": 2, "epl": 1, "pl": 0, "e ": 0, "e p": 0, "e e": 3} {
-		var got int64
-		for _, f := range LastErrors([]Lease{{}}, historyOf(t, events)) {
-			got += f.At
-		}
-		if got != want {
-			t.Errorf("%q: got the error at %d, want the one at %d", events, got, want)
-		}
-	}
-}
-
-// Rules: ACK-4.1
-func TestLastErrorsFollowTheLeases(t *testing.T) {
-	failed := func(subscription string, item int64) Failure {
-		return Lease{Subscription: subscription, Item: item}.Failure("timeout", 0)
-	}
-	leases := []Lease{{Subscription: "b", Item: 2}, {Subscription: "a", Item: 3}, {Subscription: "a", Item: 1}}
-	got := LastErrors(leases, []Failure{failed("a", 1), failed("b", 1), failed("a", 2), failed("b", 2)})
-	if want := []Failure{failed("b", 2), failed("a", 1)}; !slices.Equal(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-}

@@ -36,7 +36,7 @@ func (f Facts) explainState(d Delivery) string {
 	case Done:
 		return d.Owner + " has acked it."
 	case Dead:
-		return fmt.Sprintf("It is dead, because attempt %d was its last.", d.Attempts)
+		return fmt.Sprintf("It is dead, because attempt %d was its last.", d.Attempts) + f.explainLastAttempt()
 	case Running:
 		return d.Owner + " has leased it, for attempt " + attempt + "."
 	case Retrying:
@@ -57,8 +57,24 @@ func (f Facts) explainState(d Delivery) string {
 	return f.explainWaiting(d)
 }
 
+// explainLastAttempt says how the last attempt of a dead job ended, unless its error does.
+func (f Facts) explainLastAttempt() string {
+	cause, isRecorded := f.History.OfAttempt(*f.Lease)
+	switch {
+	case !isRecorded:
+		return " There is no record of how that attempt ended."
+	case cause.Kind == inbox.LeaseLost:
+		return " " + cause.Owner + " neither acked it nor gave it back, so that worker may have crashed."
+	case cause.Error == "":
+		return " It was given back without a reason."
+	}
+	return ""
+}
+
 func explainRetry(d Delivery, attempt string) string {
 	switch {
+	case d.Postponed != "":
+		return "Its handler has postponed it, which does not count as an attempt."
 	case d.Attempts == 0:
 		return "It waits for the next pull, with all of its attempts left."
 	case d.Owner != "":

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -57,11 +58,11 @@ type FilterOutcome struct {
 type Facts struct {
 	Subscription inbox.Subscription
 	Bindings     []inbox.Binding
-	Item         inbox.Item   // its ID is 0 while it is a scheduled message
-	Ack          *inbox.Ack   // nil if there is none
-	Lease        *inbox.Lease // nil if there is none
-	LastError    string       // of the last attempt that gave a reason
-	KeyHolder    int64        // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
+	Item         inbox.Item    // its ID is 0 while it is a scheduled message
+	Ack          *inbox.Ack    // nil if there is none
+	Lease        *inbox.Lease  // nil if there is none
+	History      inbox.History // the item's failures in this subscription
+	KeyHolder    int64         // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
 	Filter       FilterOutcome
 	Now          int64
 }
@@ -84,6 +85,9 @@ type Delivery struct {
 	Behind       int64    `json:"behind,omitempty"`    // the job with its key for which it waits
 	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
 	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
+
+	RetryingSince int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
+	Postponed     string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
 }
 
 // NeedsFilter reports whether the state depends on the filter, which decides nothing about an item that
@@ -190,12 +194,13 @@ func (f Facts) subscribers() (passed, others []string) {
 
 // Delivery returns the state with its details.
 func (f Facts) Delivery() Delivery {
-	d := Delivery{Subscription: f.Subscription.Name, State: f.State(), Error: f.LastError}
+	d := Delivery{Subscription: f.Subscription.Name, State: f.State()}
 	if l := f.Lease; l != nil && inbox.HasBegun(*l) {
 		d.Owner, d.At, d.Attempts = l.Owner, l.Granted, l.Attempts
 		if l.Live(f.Now) {
 			d.Until = l.Until
 		}
+		f.addFailures(&d)
 	}
 	d.IsJob = GrantsLeases(f.Subscription.Rules)
 
@@ -219,6 +224,23 @@ func (f Facts) Delivery() Delivery {
 	}
 	d.Explanation = f.explain(d)
 	return d
+}
+
+// addFailures adds what the current round of a job with a lease says about it (ACK-4.6, ACK-4.7).
+func (f Facts) addFailures(d *Delivery) {
+	if last, found := f.History.LastError(*f.Lease, d.State == Dead); found {
+		d.Error = last.Error
+		if d.State == Dead && last.Attempt != d.Attempts {
+			d.Error = fmt.Sprintf("in attempt %d: %s", last.Attempt, last.Error)
+		}
+	}
+
+	if round := f.History.CurrentRound(); d.State == Retrying && len(round) > 0 {
+		d.RetryingSince = round[0].At
+		if postponement, found := round.Postponement(*f.Lease); found {
+			d.Postponed = postponement.Error
+		}
+	}
 }
 
 // Trial is what a filter and a template make of one item, for subscribe --dry-run (ASK-5).

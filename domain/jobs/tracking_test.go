@@ -124,3 +124,41 @@ func TestOnlySeveralItemsCanSupersedeEachOther(t *testing.T) {
 		}
 	}
 }
+
+// Rules: ACK-4.6
+func TestADeadJobNamesTheCauseOfItsDeath(t *testing.T) {
+	old := inbox.Failure{Attempt: 1, Kind: inbox.FailedWithError, Error: "smtp: 421"}
+	for name, row := range map[string]struct {
+		last                  inbox.Failure
+		wantEnding, wantError string
+	}{
+		"an error":     {inbox.Failure{Attempt: 3, Kind: inbox.FailedWithError, Error: "no disk"}, "was its last.", "no disk"},
+		"a lost lease": {inbox.Failure{Attempt: 3, Kind: inbox.LeaseLost, Owner: "ann", Error: "lost"}, "may have crashed.", "lost"},
+		"no reason":    {inbox.Failure{Attempt: 3, Kind: inbox.FailedWithError}, "given back without a reason.", ""},
+		"no record":    {old, "no record of how that attempt ended.", "in attempt 1: smtp: 421"},
+	} {
+		facts := waitingJob()
+		facts.Lease, facts.History = &inbox.Lease{Owner: "ann", Attempts: 3, Parked: true}, inbox.History{old, row.last}
+		if got := facts.Delivery(); !strings.HasSuffix(got.Explanation, row.wantEnding) || got.Error != row.wantError {
+			t.Errorf("%s: got %q with the error %q", name, got.Explanation, got.Error)
+		}
+	}
+}
+
+// Rules: ACK-4.7
+func TestAJobIsRetryingSinceTheFirstFailureOfItsRound(t *testing.T) {
+	facts := waitingJob()
+	facts.Lease = &inbox.Lease{Granted: 40, Until: facts.Now + 9, Attempts: 1}
+	facts.History = inbox.History{
+		{At: 10, Attempt: 1, Kind: inbox.FailedWithError, Error: "old", RoundEnded: true},
+		{At: 20, Attempt: 1, Kind: inbox.LeaseLost, Error: "lost"},
+		{At: 30, Attempt: 2, Kind: inbox.Postponed, Error: "quota"},
+	}
+	if got := facts.Delivery(); got.RetryingSince != 20 || got.Postponed != "quota" || got.Error != "" || !strings.Contains(got.Explanation, "postponed") {
+		t.Errorf("got %+v", got)
+	}
+	facts.Lease.Owner = "ann"
+	if got := facts.Delivery(); got.State != Running || got.RetryingSince != 0 || got.Postponed != "" {
+		t.Errorf("while it runs, got %+v", got)
+	}
+}

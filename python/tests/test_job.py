@@ -55,3 +55,26 @@ def test_job_is_listed_under_a_name_that_also_reads_another_queue(path: pathlib.
             box.consume(name, park, queue=queue)
             job = box.job(item.id)
             assert (job.states, job.errors) == ({name: "dead"}, {name: "tundish.Park: malformed"})
+            assert [failure.subscription for failure in job.history] == [name]
+
+
+# Rules: PY-7.4, PY-7.5
+def test_history_has_the_reasons_of_a_job_that_is_done(path: pathlib.Path) -> None:
+    calls = []
+
+    def handle(delivery: tundish.Delivery) -> None:
+        calls.append(delivery.attempt)
+        if len(calls) == 1:
+            raise tundish.RetryAfter(1) from ValueError("quota exceeded")
+        box.close()
+
+    with tundish.open(path, name="w") as box:
+        box.publish("q", 1)
+        box.consume("s", handle, queue="q")
+        job = box.job(1)
+    (failure,) = job.history
+    assert (job.states, job.errors, calls) == ({"s": "done"}, {}, [1, 1])
+    assert (failure.kind, failure.error) == ("postponed", "ValueError: quota exceeded: retry after 1 s")
+    assert (failure.round, failure.attempt, failure.round_ended) == (1, 1, False)
+    assert failure.worker
+    assert failure.at.tzinfo is not None

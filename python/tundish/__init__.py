@@ -22,7 +22,7 @@ from ._box import Box
 from ._errors import Error, Invalid, Leased, NotFound, TooLate
 from ._guesses import unknown_in_module
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
-from ._job import Job
+from ._job import Failure, Job
 from ._lookup import Fate
 from ._mail import AsyncMail, Mail
 from ._scheduled import PeriodicJob, Scheduled
@@ -30,13 +30,14 @@ from ._steps import Item
 from ._values import OMITTED, Database, Duration
 
 __all__ = [
-    "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Fate", "Invalid", "Item", "Job", "Leased",
-    "Mail", "NotFound", "Park", "PeriodicJob", "RetryAfter", "Scheduled", "TooLate", "open", "open_async", "publish",
+    "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Failure", "Fate", "Invalid", "Item", "Job",
+    "Leased", "Mail", "NotFound", "Park", "PeriodicJob", "RetryAfter", "Scheduled", "TooLate", "open", "open_async",
+    "publish",
 ]  # fmt: skip
 
 for _public in (
-    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Fate, Invalid, Item, Job, Leased, Mail, NotFound, Park,
-    PeriodicJob, RetryAfter, Scheduled, TooLate,
+    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Failure, Fate, Invalid, Item, Job, Leased, Mail, NotFound,
+    Park, PeriodicJob, RetryAfter, Scheduled, TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

@@ -51,7 +51,10 @@ class Park(Exception):
 
 
 class RetryAfter(Exception):
-    """A handler raises this to get its item again after delay, never sooner. The attempt does not count."""
+    """A handler raises this to get its item again after delay, never sooner. The attempt does not count.
+
+    If it is raised from another exception, the job's history keeps that as the reason.
+    """
 
     def __init__(self, delay: Duration) -> None:
         super().__init__(delay)

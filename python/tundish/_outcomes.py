@@ -18,7 +18,8 @@ def result_of(error: BaseException | None) -> dict[str, Any]:
     leaves = _leaves(error)
     delays = [leaf._seconds for leaf in leaves if isinstance(leaf, RetryAfter)]
     if len(delays) == len(leaves):
-        return {"retry_after": f"{max(delays)}s"}
+        causes = [leaf.__cause__ for leaf in leaves if leaf.__cause__ is not None]  # from "raise ... from error"
+        return {"retry_after": f"{max(delays)}s", "error": _reason(causes)}
     return {"error": _reason(leaves), "park": all(isinstance(leaf, Park) for leaf in leaves)}
 
 

@@ -36,7 +36,7 @@ type itemOutput struct {
 	ExpiresAt int64        `json:"expires_at,omitempty" jsonschema:"Unix seconds; it is not delivered after that"`
 	Acks      []itemAck    `json:"acks,omitempty"`
 
-	Failures []inbox.Failure `json:"failures,omitempty" jsonschema:"why it was last given back"`
+	Failures []inbox.Failure `json:"failures,omitempty" jsonschema:"why it last failed, or why it is dead"`
 }
 
 type itemAck struct {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -188,7 +189,7 @@ func (s *server) notify(method string, params any) {
 
 type finishInput struct {
 	Job        int64  `json:"job" jsonschema:"the number from the notification handle"`
-	Error      string `json:"error,omitempty" jsonschema:"why the job failed; without it, the item is acked"`
+	Error      string `json:"error,omitempty" jsonschema:"why the job failed or is postponed; without it, the item is acked"`
 	Park       bool   `json:"park,omitempty" jsonschema:"park the item at once, with the error"`
 	RetryAfter string `json:"retry_after,omitempty" jsonschema:"try again after this time, such as 30s; the attempt does not count"`
 }
@@ -206,6 +207,9 @@ func (i finishInput) result() (result, err error) {
 		return app.Park(result), nil
 	case i.RetryAfter != "":
 		pause, err := optionalDuration("retry_after", i.RetryAfter)
+		if result != nil {
+			return fmt.Errorf("%s: %w", i.Error, app.RetryAfter(pause)), err
+		}
 		return app.RetryAfter(pause), err
 	}
 	return result, nil

@@ -23,6 +23,7 @@ type jobStatesRow struct {
 	Key      *string                 `json:"key"`
 	Payload  rpc.Document            `json:"payload"`
 	Failures []inbox.Failure         `json:"failures,omitempty"`
+	History  []inbox.HistoryEntry    `json:"history,omitempty"`
 	States   map[string]app.JobState `json:"states"`
 }
 
@@ -56,6 +57,10 @@ func newJobStatesRow(job app.Job) jobStatesRow {
 	for _, failure := range job.Failures {
 		failure.Subscription = jobs.ConsumerName(failure.Subscription, job.Queue)
 		row.Failures = append(row.Failures, failure)
+	}
+	for _, entry := range job.History.Entries() {
+		entry.Subscription = jobs.ConsumerName(entry.Subscription, job.Queue)
+		row.History = append(row.History, entry)
 	}
 	return row
 }

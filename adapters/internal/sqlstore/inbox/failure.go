@@ -41,6 +41,9 @@ func (w Writer) AddFailure(f inbox.Failure) error {
 		return err
 	}
 	after := inbox.AppendFailure(before, f)
+	if slices.Equal(after, before) { // the job was postponed again, for the same reason
+		return nil
+	}
 	for _, old := range before {
 		if slices.ContainsFunc(after, func(kept inbox.Failure) bool { return kept.Number == old.Number }) {
 			continue

@@ -41,9 +41,8 @@ const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND N
 // leaseConditions returns the WHERE clause for the leases of a subscription that q selects.
 func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
-	wantsExhausted := q.State == storage.OpenLease && q.Ended != nil && q.MinAttempts > 0
 	hasOtherConditions := q.Item != 0 || q.Owner != "" || q.BelowAttempts != 0
-	if wantsExhausted && !hasOtherConditions {
+	if q.WantsExhausted() && !hasOtherConditions {
 		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhaustedLeasesSQL, "$%d", "$%d", "$%d", "$%d")+"))",
 			subscription, q.MinAttempts, q.Ended.UntilAtMost, q.Ended.GrantedAfter)
 		return c

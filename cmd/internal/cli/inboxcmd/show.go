@@ -20,17 +20,20 @@ import (
 
 // Show returns the command tundish show.
 func Show(env *cli.Env) *cobra.Command {
+	var onlyHistory bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "show ID",
 		Short: "Print one item, and say what has become of it",
 		Long: `Print one item. On a terminal, also say what has become of it in each
 subscription, or why it has not arrived. Filters are tried as they are now,
-because no record says what an earlier one made of the item.
+because no record says what an earlier one made of the item. A job's history
+lists its first and its latest failures: errors, postponements and lost leases.
 
-A pipe gets the item as indented JSON, with its acks. --json adds "deliveries",
-with what a terminal shows, and "states", with a word for each subscription that
-has --share one: waiting, running, retrying, done, dead or skipped.`,
-		Example: "  tundish show 17",
+A pipe gets the item as indented JSON, with its acks. --json adds "deliveries"
+and "history", with what a terminal shows, and "states", with a word for each
+subscription that has --share one: waiting, running, retrying, done, dead or
+skipped.`,
+		Example: "  tundish show 17\n  tundish show 17 --history",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var tags Tags
@@ -49,11 +52,15 @@ has --share one: waiting, running, retrying, done, dead or skipped.`,
 				if err != nil {
 					return err
 				}
+				if onlyHistory {
+					return printHistoryLines(env, item.History)
+				}
 				return showItem(cmd.Context(), env, in, item)
 			})
 		},
 	})
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON on one line")
+	cmd.Flags().BoolVar(&onlyHistory, "history", false, "print only the job's failures, each as JSON on one line")
 	return cmd
 }
 
@@ -82,7 +89,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job)
 			return err
 		}
 	} else {
-		item.States = nil
+		item = app.Job{ItemView: withoutLostLeases(item.ItemView)}
 	}
 
 	object := withDeliveries(item.JSON(), deliveries)
@@ -106,7 +113,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job)
 		printItem(env, item.Item)
 	}
 
-	return printDeliveries(ctx, env, in, item.Item, deliveries)
+	return printDeliveries(ctx, env, in, item, deliveries)
 }
 
 // printMail prints the text of an item for a person, below a line that says where it is from (CMD-0.9).

@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -41,7 +42,7 @@ func printItem(env *cli.Env, item inbox.Item) {
 const maxRejections = 5
 
 // printDeliveries says what has become of an item in each subscription (ASK-2).
-func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item inbox.Item, deliveries []jobs.Delivery) error {
+func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job, deliveries []jobs.Delivery) error {
 	if len(deliveries) == 0 {
 		all, err := service.ReadDirectory(ctx, in)
 		env.Print("\n")
@@ -60,6 +61,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item i
 		env.Print("\n%s\n", env.Bold(d.Subscription+": "+d.State.Word()))
 		env.PrintParagraph("  ", d.Explanation)
 		env.PrintFields("  ", deliveryFields(env, d))
+		printHistory(env, item.History.In(d.Subscription))
 		if d.Resume != "" {
 			env.Print("  To resume: %s\n", domain.Escape(d.Resume))
 		}
@@ -79,8 +81,8 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item i
 const maxShownFilterBytes = 200
 
 func deliveryFields(env *cli.Env, d jobs.Delivery) (fields cli.Fields) {
-	if d.At != 0 {
-		fields.Add("Since", env.LocalTime(d.At))
+	if since := cmp.Or(d.RetryingSince, d.At); since != 0 {
+		fields.Add("Since", env.LocalTime(since))
 	}
 	if d.Until != 0 {
 		fields.Add("Until", env.LocalTime(d.Until))

@@ -17,9 +17,11 @@ BEGIN
   FROM tundish_failure WHERE item = _item AND subscription = _sub
   ORDER BY number DESC LIMIT 1;
 
-  -- Consecutive postponements share a row, which keeps the time of the first.
+  -- Consecutive postponements share a row, which keeps the time of the first. A mere repetition writes nothing, so that
+  -- it leaves no dead row behind.
   IF _kind = 'postponed' /* inbox.Postponed */ AND _last.kind = _kind AND NOT _last.round_ended THEN
-    UPDATE tundish_failure SET attempt = _attempt, owner = _owner, error = _error WHERE ctid = _last.row_id;
+    UPDATE tundish_failure SET attempt = _attempt, owner = _owner, error = _error
+    WHERE ctid = _last.row_id AND (attempt, owner, error) <> (_attempt, _owner, _error);
     RETURN;
   END IF;
 

@@ -107,13 +107,13 @@ BEGIN
     SELECT LEAST(_due_since, min(granted) - 1), true INTO _due_since, _has_acked FROM deleted;
   END IF;
 
-  -- Choose the next retries and new items. The block ends with _unusual set if one of them is a suspect, is missing, has
-  -- expired or is claimed.
+  -- Choose the next retries and new items. The block ends with _unusual set if one of them has lost its lease, is
+  -- missing, has expired or is claimed.
   IF _chooses THEN
     <<choosing>>
     BEGIN
       SELECT array_agg(ctid), array_agg(item), array_agg(attempts + 1), count(*),
-        bool_or(owner <> '' AND attempts >= 2) -- jobs.IsSuspect
+        bool_or(owner <> '') -- inbox.Lease.IsLost; only a regular turn records the loss
       INTO _retry_rows, _retried, tries, retries, _unusual
       FROM (
         SELECT ctid, item, owner, attempts FROM lease

@@ -1,0 +1,103 @@
+package inbox
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// History has the failures of one item, by subscription and then from the oldest to the newest (ACK-4).
+type History []Failure
+
+// In returns the failures in one subscription.
+func (h History) In(subscription string) History {
+	return slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.Subscription != subscription })
+}
+
+// CurrentRound returns the failures since the job last started afresh.
+func (h History) CurrentRound() History {
+	return slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.RoundEnded })
+}
+
+// OfAttempt returns the failure that ended the lease's attempt. A postponement ends none, because it uses none.
+func (h History) OfAttempt(l Lease) (_ Failure, found bool) {
+	return h.latest(l, func(f Failure) bool { return f.Attempt == l.Attempts && f.Kind != Postponed })
+}
+
+// LastError returns the last error of the lease's job in its current round. For a dead job, that is the cause of its
+// death, and never the error of an earlier attempt, unless the job died before lost leases were recorded (ACK-4.6).
+func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
+	if cause, isRecorded := h.OfAttempt(l); isDead && isRecorded {
+		return cause, cause.Error != ""
+	}
+	return h.latest(l, func(f Failure) bool { return f.Kind == FailedWithError && f.Error != "" })
+}
+
+// Postponement returns the postponement that has released the lease, if one has.
+func (h History) Postponement(l Lease) (_ Failure, found bool) {
+	last, _ := h.latest(l, func(Failure) bool { return true })
+	return last, last.Kind == Postponed && l.Owner == "" && last.Attempt == l.Attempts+1
+}
+
+// latest returns the newest matching failure in the current round of the lease's job.
+func (h History) latest(l Lease, matches func(Failure) bool) (_ Failure, found bool) {
+	for _, f := range slices.Backward(h) {
+		if f.Subscription == l.Subscription && !f.RoundEnded && matches(f) {
+			return f, true
+		}
+	}
+	return Failure{}, false
+}
+
+// UnrecordedLoss returns the failure to add if the lease is lost at now, and the history does not say so yet. An attempt
+// is recorded once, so the error of a handler whose program has died takes precedence (ACK-4.5).
+func (h History) UnrecordedLoss(l Lease, now int64) (_ Failure, found bool) {
+	if _, isRecorded := h.OfAttempt(l); isRecorded || !l.IsLost(now) {
+		return Failure{}, false
+	}
+	loss := l.Failure(LostLeaseText, min(l.Until, now)) // a wrong clock may have put its end in the future
+	loss.Kind = LeaseLost
+	return loss, true
+}
+
+// WithLoss returns the history as it will be once the loss of the lease is stored, if there is one. A lease runs out
+// without any write, so readers must not wait for that.
+func (h History) WithLoss(l Lease, now int64) History {
+	loss, found := h.UnrecordedLoss(l, now)
+	if !found {
+		return h
+	}
+	all := slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.Subscription == l.Subscription })
+	all = append(all, AppendFailure(h.In(l.Subscription), loss)...)
+	slices.SortStableFunc(all, func(a, b Failure) int { return cmp.Compare(a.Subscription, b.Subscription) })
+	return all
+}
+
+// HistoryEntry is a [Failure] with all that the JSON of a [History] says about it.
+type HistoryEntry struct {
+	Subscription string      `json:"subscription"`
+	Number       int64       `json:"number"`
+	Round        int64       `json:"round"`
+	RoundEnded   bool        `json:"round_ended,omitempty"`
+	Attempt      int64       `json:"attempt"`
+	At           int64       `json:"at"`
+	Worker       string      `json:"worker"`
+	Kind         FailureKind `json:"kind"`
+	Error        string      `json:"error"`
+}
+
+// Entries returns the failures in their JSON form.
+func (h History) Entries() []HistoryEntry {
+	entries := make([]HistoryEntry, len(h))
+	for i, f := range h {
+		entries[i] = HistoryEntry{
+			Subscription: f.Subscription, Number: f.Number, Round: f.Round, RoundEnded: f.RoundEnded,
+			Attempt: f.Attempt, At: f.At, Worker: f.Owner, Kind: f.Kind, Error: f.Error,
+		}
+	}
+	return entries
+}
+
+// MarshalJSON returns an array of [HistoryEntry].
+func (h History) MarshalJSON() ([]byte, error) { return []byte(domain.JSON(h.Entries())), nil }
