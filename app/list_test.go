@@ -84,7 +84,7 @@ func TestOverviewCountsUnreadLeasedAndScheduled(t *testing.T) {
 				Subscribers: []app.Lag{{Subscriber: "a"}, {Subscriber: "b", Unread: 2, Age: 20}},
 			},
 			{
-				Subscription: "jobs", Queue: "q", Share: inbox.One, Unread: 1, Age: 10, Leased: 1, Running: 1,
+				Subscription: "jobs", Queue: "q", Share: inbox.One, Unread: 1, Age: 10, UnfinishedAge: 20, Leased: 1, Running: 1,
 				Subscribers: []app.Lag{{Subscriber: "w", Unread: 1, Age: 10}},
 				Leases:      []inbox.Lease{{Subscription: "jobs", Item: 1, Owner: "w", Granted: 1010, Until: 1040, Attempts: 1}},
 			},

@@ -2,6 +2,8 @@ package postgres_test
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,6 +40,41 @@ FROM generate_series(1, %[1]d) AS n`, 4*each))
 	}
 	if trips[90] != trips[10] || trips[400] != trips[10]+5 { // the list of leases is never read twice
 		t.Errorf("the round trips by the number of leases are %v", trips)
+	}
+}
+
+// Agents reads the same figures as an overview, except for the ages of unfinished jobs.
+// Rules: VIEW-9.11
+func TestUnfinishedAgeReadsFewRowsOfDeadLettersAndRetries(t *testing.T) {
+	short.Skip(t)
+	const pile = 12_000 // the first half is dead, and the second waits for its retries
+	p := direct(t).(place)
+	p.subscribeWorker(t)
+	for _, statement := range []string{
+		"ALTER TABLE S.lease SET (autovacuum_enabled = off)", "ALTER TABLE S.item SET (autovacuum_enabled = off)",
+		"INSERT INTO S.item SELECT n, 'q', n, CASE WHEN n <= PILE / 2 THEN 800 ELSE 900 END, NULL, NULL, '1' FROM generate_series(1, PILE) AS n",
+		"INSERT INTO S.lease SELECT 's', n, '', 900, 9000, 1, n <= PILE / 2 FROM generate_series(1, PILE) AS n",
+		"INSERT INTO S.queue VALUES ('q', PILE, PILE, PILE)", "UPDATE S.counter SET item = PILE", "UPDATE S.subscription SET scan = PILE",
+	} {
+		p.server.Query(t, strings.NewReplacer("S.", p.schema+".", "PILE", strconv.Itoa(pile)).Replace(statement))
+	}
+	rowsOf := func(read func(*app.Inbox) error) int {
+		before := p.rowsRead(t)
+		p.withInbox(t, func(in *app.Inbox, _ storage.Store) error { return read(in) })
+		return p.rowsRead(t) - before
+	}
+
+	for _, statistics := range []string{"no", "new"} {
+		var overview app.Overview
+		without := rowsOf(func(in *app.Inbox) error { return onlyError(app.InternalOf(in).Agents(t.Context())) })
+		with := rowsOf(func(in *app.Inbox) (err error) {
+			overview, err = in.Overview(t.Context())
+			return err
+		})
+		if age := overview.Subscriptions[0].UnfinishedAge; age != 100 || with > without+20 {
+			t.Errorf("with %s statistics, the age is %d, and the server read %d rows instead of %d", statistics, age, with, without)
+		}
+		p.server.Query(t, "ANALYZE "+p.schema+".lease, "+p.schema+".item")
 	}
 }
 

@@ -15,6 +15,7 @@ const MaxCounted = 10_000
 type Counts struct {
 	Done, Running, Dead int64
 	Waiting             int64 // includes retries, and scheduled messages that are due
+	Retrying            int64 // those among Waiting that have had an attempt, including postponed ones
 	HeldUp              int64 // behind a dead letter, and not among Waiting
 	IsPaused            bool
 
@@ -29,8 +30,11 @@ func (c Counts) With(state State) Counts {
 		c.Done++
 	case Running:
 		c.Running++
-	case Waiting, Retrying, Broken:
+	case Waiting, Broken:
 		c.Waiting++
+	case Retrying:
+		c.Waiting++
+		c.Retrying++
 	case Dead:
 		c.Dead++
 	}
@@ -63,6 +67,15 @@ func (p Part) String() string { return p.Figure() + " " + p.Word }
 // Parts returns the four counts that are always shown, in their order.
 func (c Counts) Parts() [4]Part {
 	return [4]Part{{"done", c.Done, c.MoreDone}, {"running", c.Running, c.MoreRunning}, {"waiting", c.Waiting, c.MoreWaiting}, {"dead", c.Dead, false}}
+}
+
+// PartsWithRetries is like [Counts.Parts], but counts the retrying jobs apart from the waiting ones (JOB-5.4). They have
+// leases, like the running jobs, so counting stops for both at once.
+func (c Counts) PartsWithRetries() [5]Part {
+	parts := c.Parts()
+	done, running, waiting, dead := parts[0], parts[1], parts[2], parts[3]
+	waiting.Count -= c.Retrying
+	return [5]Part{done, running, waiting, {"retrying", c.Retrying, c.MoreRunning}, dead}
 }
 
 // Remark returns what keeps jobs from running, such as "3 held up, paused", or "".

@@ -19,7 +19,7 @@ var leasing = inbox.Rules{Queue: "todo", Share: inbox.One, Consume: inbox.OnAck,
 func TestEachStateHasAtMostOneCount(t *testing.T) {
 	for state, want := range map[State]Counts{
 		Done: {Done: 1}, Running: {Running: 1}, Dead: {Dead: 1},
-		Waiting: {Waiting: 1}, Retrying: {Waiting: 1}, Broken: {Waiting: 1},
+		Waiting: {Waiting: 1}, Retrying: {Waiting: 1, Retrying: 1}, Broken: {Waiting: 1},
 		Skipped: {}, Rejected: {}, FilterError: {}, Expired: {}, Passed: {},
 	} {
 		if got := (Counts{}).With(state); got != want {
@@ -46,6 +46,14 @@ func TestCountsInWords(t *testing.T) {
 	row("held up", plain+", 3 held up", func(c *Counts) { c.HeldUp = 3 })
 	row("paused", plain+", paused", func(c *Counts) { c.IsPaused = true })
 	row("both", plain+", 3 held up, paused", func(c *Counts) { c.HeldUp, c.IsPaused = 3, true })
+}
+
+// Rules: JOB-5.3, JOB-5.4
+func TestRetriesCanBeCountedApartFromWaitingJobs(t *testing.T) {
+	row := table.Of(t, Counts{Done: 9, Running: 1, Waiting: 5, Retrying: 2, Dead: 4}, func(c Counts) string { return fmt.Sprint(c.PartsWithRetries()) })
+	row("exact", "[9 done 1 running 3 waiting 2 retrying 4 dead]", nil)
+	row("items are uncounted", "[9 done 1 running 3+ waiting 2 retrying 4 dead]", func(c *Counts) { c.MoreWaiting = true })
+	row("leases are uncounted", "[9 done 1+ running 3 waiting 2+ retrying 4 dead]", func(c *Counts) { c.MoreRunning = true })
 }
 
 // Rules: JOB-6.1, JOB-6.2

@@ -15,7 +15,7 @@ import (
 )
 
 // After a random history, all reports are read. Real pulls then show which of them were right.
-// Rules: VIEW-9.5, VIEW-9.7, VIEW-9.8, SEE-1.14, JOB-5.1, LIB-11.1
+// Rules: VIEW-9.5, VIEW-9.7, VIEW-9.8, VIEW-9.10, SEE-1.14, JOB-5.1, LIB-11.1
 func TestAllReportsAgreeWithWhatPullsDeliver(t *testing.T) {
 	for seed := range uint64(600) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -116,6 +116,7 @@ type reports struct {
 	findings   []Finding
 	jobs       []app.Job
 	deliveries map[int64]jobs.Delivery // in night
+	ages       map[int64]int64         // in seconds, by item
 	running    int64
 	waiting    int64 // including those that are held up
 	dead       int64
@@ -144,11 +145,12 @@ func (h *randomHistory) readReports() (said reports) {
 	rows, err := JobRows(ctx, h.Inbox, views, "night")
 	h.must(nil, err)
 
-	said.deliveries = map[int64]jobs.Delivery{}
+	said.deliveries, said.ages = map[int64]jobs.Delivery{}, map[int64]int64{}
 	for _, row := range rows {
 		job, err := h.Inbox.Job(ctx, row.ID)
 		h.must(nil, err)
 		said.jobs, said.deliveries[row.ID], h.newest = append(said.jobs, job), row.Deliveries[0], max(h.newest, row.ID)
+		said.ages[row.ID] = h.ageOf(row.ID)
 	}
 	return said
 }
@@ -262,9 +264,12 @@ func (h *randomHistory) compareBacklog(said reports, b backlog.Backlog, got drai
 }
 
 func (h *randomHistory) compareWaitingJobs(said reports, got drained) {
-	waiting := int64(len(got.items))
+	waiting, unfinishedAge := int64(len(got.items)), got.age
 	for id, d := range said.deliveries {
 		isDelayed := d.State == jobs.Retrying && d.Until != 0
+		if isDelayed || d.State == jobs.Running {
+			unfinishedAge = max(unfinishedAge, said.ages[id])
+		}
 		if isDelayed {
 			waiting++
 		}
@@ -276,5 +281,8 @@ func (h *randomHistory) compareWaitingJobs(said reports, got drained) {
 
 	if said.waiting != waiting {
 		h.t.Errorf("%d jobs are counted as waiting, but %d do wait", said.waiting, waiting)
+	}
+	if said.night.UnfinishedAge != unfinishedAge {
+		h.t.Errorf("the oldest unfinished job is said to be %d seconds old, but is %d", said.night.UnfinishedAge, unfinishedAge)
 	}
 }

@@ -76,7 +76,7 @@ func (p promtool) expectAlerts(metrics string, alerts ...string) {
 	p.run("", "test", "rules", "test.yml")
 }
 
-// Rules: WEB-8.1
+// Rules: WEB-8.1, WEB-8.6
 func TestPromtoolSeesTheGuidesAlertsFireAndClear(t *testing.T) {
 	p := newPromtool(t)
 	p.run("", "check", "rules", "rules.yml")
@@ -86,9 +86,13 @@ func TestPromtoolSeesTheGuidesAlertsFireAndClear(t *testing.T) {
 	p.subscribe("deploys", "fixer", inbox.DefaultRules("deploys"))
 	p.publish("deploys", "", "1")
 	dead := p.deadJob("orders")
+	postponed := p.postponedJob("welcome-emails")
 	p.stopped("web", "ses_1", "run the tests again")
 	p.clock.at.Add(2 * 3600)
-	firing := []string{`alertname="UnreadMail"`, `alertname="DeadLetters",queue="orders"`, `alertname="StuckPrompt"`}
+	firing := []string{
+		`alertname="UnreadMail"`, `alertname="StuckJob",subscription="welcome-emails"`, `alertname="DeadLetters",queue="orders"`,
+		`alertname="StuckPrompt"`,
+	}
 	p.expectAlerts(p.scrape(), firing...)
 
 	for n := range maxSeries {
@@ -99,7 +103,7 @@ func TestPromtoolSeesTheGuidesAlertsFireAndClear(t *testing.T) {
 	p.expectAlerts(p.scrape(), firing...)
 
 	p.pull("deploys", "fixer")
-	_, err := service.CancelJobs(t.Context(), p.inbox, []int64{dead}, service.FullConsent)
+	_, err := service.CancelJobs(t.Context(), p.inbox, []int64{dead, postponed}, service.FullConsent)
 	p.must(err)
 	_, err = p.prompt.Dismiss(t.Context(), "web", "ses_1", p.prompts[0])
 	p.must(err)

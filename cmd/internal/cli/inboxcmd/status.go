@@ -20,10 +20,10 @@ func Status(env *cli.Env) *cobra.Command {
 		Short: "Show what needs you, the agents and their pull requests",
 		Long: `On a terminal, show one screen: what needs you, each with the next command, and
 then a row for each agent and pull request. Workers and queues follow if you
-have made any, with the jobs that are done, running, waiting and dead. It also
-says why unread mail has not woken a session. You are TUNDISH_AS, or else your
-login name. --all leaves nothing out, and adds sessions, subscriptions and
-leases.
+have made any, with the jobs that are done, running, waiting, retrying and dead,
+and the age of the oldest unfinished one. It also says why unread mail has not
+woken a session. You are TUNDISH_AS, or else your login name. --all leaves
+nothing out, and adds sessions, subscriptions and leases.
 
 When piped, or with --json, print one line per subscriber and subscription: its
 position, unread items (before filtering), next due time, unreported counts,

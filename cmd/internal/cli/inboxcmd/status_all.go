@@ -81,19 +81,20 @@ type findingOverview struct {
 }
 
 type subscriptionOverview struct {
-	Kind         string        `json:"kind"`
-	Subscription string        `json:"subscription"`
-	Queue        string        `json:"queue"`
-	Share        string        `json:"share"`
-	Unread       int64         `json:"unread"`
-	Age          int64         `json:"age"`
-	Leased       int64         `json:"leased"`
-	Parked       int64         `json:"parked"`
-	Subscribers  []app.Lag     `json:"subscribers"`
-	Leases       []leaseHolder `json:"leases"`                 // at most 1,000, including those that only delay a retry
-	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
-	Broken       string        `json:"broken,omitempty"`
-	Paused       bool          `json:"paused,omitempty"`
+	Kind          string        `json:"kind"`
+	Subscription  string        `json:"subscription"`
+	Queue         string        `json:"queue"`
+	Share         string        `json:"share"`
+	Unread        int64         `json:"unread"`
+	Age           int64         `json:"age"`
+	Leased        int64         `json:"leased"`
+	Parked        int64         `json:"parked"`
+	Subscribers   []app.Lag     `json:"subscribers"`
+	Leases        []leaseHolder `json:"leases"`                 // at most 1,000, including those that only delay a retry
+	ParkedItems   []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
+	Broken        string        `json:"broken,omitempty"`
+	Paused        bool          `json:"paused,omitempty"`
+	UnfinishedAge int64         `json:"unfinished_age,omitempty"`
 	service.Bound
 }
 
@@ -126,7 +127,7 @@ type queueOverview struct {
 func overviewOf(sub app.SubscriptionStatus, bounds service.Bounds, now int64) subscriptionOverview {
 	all := subscriptionOverview{
 		Kind: "subscription", Subscription: sub.Subscription, Queue: sub.Queue, Share: string(sub.Share),
-		Unread: sub.Unread, Age: sub.Age, Leased: sub.Running, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
+		Unread: sub.Unread, Age: sub.Age, UnfinishedAge: sub.UnfinishedAge, Leased: sub.Running, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
 		Subscribers: append([]app.Lag{}, sub.Subscribers...), Leases: []leaseHolder{}, Bound: bounds.OfSubscription(sub.Subscription),
 	}
 	for _, l := range sub.Leases {
