@@ -43,6 +43,12 @@ func TestKilledRPCServerLosesNoUnwrittenItem(t *testing.T) {
 							s.answer(t)
 						}
 					}
+					if round%3 == 2 {
+						// A pull commits after its answer, so the kill may come first in every round, and the same item
+						// would then come each time. The next answer shows that the commit is over.
+						s.ask(t, "version", `{}`)
+						s.answer(t)
+					}
 					s.ask(t, "pull", `{"subscription":"s"}`)
 				}
 				if err := s.cmd.Process.Kill(); err != nil {
