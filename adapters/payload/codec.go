@@ -69,6 +69,10 @@ func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 // offset.
 func findTooDeep(raw []byte, maxDepth int) int {
 	maxDepth = min(maxDepth, 10_000)
+	if brackets := bytes.Count(raw, []byte("[")) + bytes.Count(raw, []byte("{")); brackets <= maxDepth {
+		return -1 // counting is many times faster than the loop below
+	}
+
 	depth := 0
 	for i := 0; i < len(raw); i++ {
 		switch raw[i] {

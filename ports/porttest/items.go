@@ -59,8 +59,8 @@ func testIDs(t *testing.T, f Factory) {
 }
 
 // testBatch mixes InsertAll with Insert and with removed items, because the counts of a
-// queue depend on the numbers of its items.
-// Rules: OBJ-1.1
+// queue depend on the numbers of its items. The ids of a batch are consecutive.
+// Rules: OBJ-1.1, RPC-7.3
 func testBatch(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	batch := []inbox.Item{letter("q", "1", noon), keyed(letter("q", "2", noon-1), "k"), letter("q", "3", noon+1)}
@@ -91,6 +91,16 @@ func testBatch(t *testing.T, f Factory) {
 		same(t, "ids that are rolled back", one(w.InsertAll(batch)), []int64{8, 9, 10})
 	})
 	s.view(func(r storage.Reader) { same(t, "counts in the end", counts(r), []int64{4, 7, 4, 4, 2}) })
+
+	s.update(func(w storage.Writer) {
+		const size = 1200 // more than a store is likely to put into one statement
+		ids := one(w.InsertAll(slices.Repeat(batch, size/len(batch))))
+		want := make([]int64, size)
+		for i := range want {
+			want[i] = ids[0] + int64(i)
+		}
+		same(t, "ids of a large batch", ids, want)
+	})
 }
 
 // Rules: OBJ-1.3

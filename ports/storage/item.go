@@ -42,8 +42,8 @@ type ItemWriter interface {
 	// Insert stores an item and returns its id, which is higher than every id that was
 	// ever given, in any queue. It ignores item.ID. The caller may reuse the payload's memory afterward.
 	Insert(item inbox.Item) (int64, error)
-	// InsertAll stores several items of one queue, and returns their ids in order. It
-	// is faster than several calls of Insert.
+	// InsertAll stores several items of one queue, and returns their ids in order. The ids
+	// are consecutive, so the first identifies them all. It is faster than several calls of Insert.
 	InsertAll(items []inbox.Item) ([]int64, error)
 	// Remove deletes items of a queue with their acks, leases, shown marks and failures.
 	// It ignores ids that do not exist, or belong to another queue.

@@ -86,6 +86,41 @@ at = left = 0
 """
 
 
+# Rules: PY-3.3, PY-3.9
+@pytest.mark.parametrize("size", [10, 400_000], ids=["one write", "several writes"])
+def test_ctrl_c_at_each_step_of_a_write(path: pathlib.Path, command: Command, size: int) -> None:
+    """An interrupted request is stored whole or not at all, and harms no later one."""
+    code = f"""
+def handler():
+    raise KeyboardInterrupt
+send = tundish._child.Child._send
+def send_in_steps(*arguments):
+    # Python itself runs no handler just before a call of C, such as the one that releases a lock.
+    sys.setprofile(lambda _, event, __: event == 'c_call' or step())
+    try: send(*arguments)
+    finally: sys.setprofile(None)
+box.publish('q', 0)
+child = box._core.child
+while left <= 0:
+    left = at = at + 1
+    tundish._child.Child._send = send_in_steps
+    try: box.publish('q', [at, 'x' * {size}])
+    except KeyboardInterrupt: pass
+    tundish._child.Child._send = send
+    box.publish('q', at)
+assert box._core.child is child
+"""
+    done = python(STEP + code, path)
+    assert (done.stderr, done.returncode) == ("", 0)
+
+    stored = payloads(command)
+    steps = [value for value in stored if isinstance(value, int)]
+    interrupted = [value for value in stored if isinstance(value, list)]
+    assert len(steps) > 10 and steps == list(range(len(steps)))
+    # Only an interruption before the request is queued keeps it from the child.
+    assert len(interrupted) > 5 and interrupted == [[step, "x" * size] for step in steps[-len(interrupted) :]]
+
+
 # Rules: PY-3.5
 def test_signal_handler_publishes_while_a_box_looks_for_inherited_children(path: pathlib.Path) -> None:
     code = """

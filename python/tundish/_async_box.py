@@ -1,11 +1,10 @@
 from __future__ import annotations
 
-import asyncio
 import contextvars
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from datetime import datetime, timedelta
 from types import TracebackType
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from ._consumer import Consumer
 from ._guesses import AdvisesOnMethods
@@ -17,6 +16,9 @@ from ._run import _await
 from ._scheduled import PeriodicJob, Scheduled, list_periodic, list_scheduled, unschedule
 from ._steps import Core, Item, T
 from ._values import OMITTED, Database, Duration, HasID, Path, id_of, one_database
+
+if TYPE_CHECKING:
+    import asyncio
 
 # The boxes whose handlers have started the current task, directly or not.
 _handling: contextvars.ContextVar[tuple[Core, ...]] = contextvars.ContextVar("tundish_handling", default=())
@@ -158,6 +160,8 @@ class AsyncBox(AdvisesOnMethods):
 
         If one of the box's handlers calls this, it does not wait, because the consumer waits for the handler.
         """
+        import asyncio  # on demand (PY-1.2)
+
         loop = asyncio.get_running_loop()
         try:
             await asyncio.sleep(0)  # a consumer whose task was just created must begin, or it would miss the close

@@ -7,7 +7,6 @@ import collections
 import contextlib
 import json
 import os
-import select
 import subprocess
 import threading
 import weakref
@@ -20,14 +19,13 @@ from ._here import can_wait
 from ._launch import Launch
 from ._notes import pass_on
 from ._pipe import Pipe, close_now, input_pipe
-from ._requests import Requests
+from ._requests import Request, Requests
 
 try:
     import fcntl
 except ImportError:  # Windows
     fcntl = None  # type: ignore[assignment]
 
-PIPE_BUF = getattr(select, "PIPE_BUF", 0)  # bytes that a pipe takes whole or not at all
 LARGEST = 33 << 19  # bytes of a request: the program does not say which longer one it has refused
 
 
@@ -49,8 +47,8 @@ class Owned:
 class Child(Owned):
     """One process of `tundish rpc`.
 
-    Its own threads read, and write what is long, so that an exception in the caller, such as that
-    of Ctrl-C, never leaves half a message in the pipe.
+    A caller writes its own request, as far as that needs no waiting. The child's threads read, and write the
+    rest, so that an exception in the caller, such as that of Ctrl-C, never leaves half a message in the pipe.
     """
 
     def __init__(self, program: str, launch: Launch) -> None:
@@ -62,7 +60,6 @@ class Child(Owned):
         self.exited.set_running_or_notify_cancel()
         self.lock = threading.Lock()
         self.calls: dict[int, Future[Any]] = {}
-        self.begun = 0  # the last request of which the child may have got a part
         self.last = 0
         self.ended = False
         self.checked = False  # its version is right
@@ -104,23 +101,20 @@ class Child(Owned):
                 future.set_exception(Gone(self._why(), False))
                 return future
             self.last += 1
-            number = self.last
-            self.calls[number] = future
-            line += b'"id":%d}\n' % number
-            if len(self.calls) == 1 and len(line) <= PIPE_BUF:
-                # The pipe is empty, so this is written at once and whole. Waking a thread takes longer.
-                with contextlib.suppress(OSError):  # the child has ended, which the reader notices too
-                    self.to.write(line)
-                    self.begun = number
-            else:
-                self.requests.put((number, line))
+            self._send(Request(self.last, line + b'"id":%d}\n' % self.last), future)
         return future
+
+    def tell(self, method: str, params: dict[str, Any]) -> None:
+        """Send a request that gets no answer."""
+        request = Request(0, _notification(method, params))
+        with self.lock:
+            if not self.ended:
+                self._send(request, None)
 
     def cancel(self, future: Future[Any]) -> None:
         """Let a call that waits end soon. It still has an answer."""
         number = next((n for n, f in self.calls.copy().items() if f is future), 0)  # no lock, for signal handlers
-        note = {"jsonrpc": "2.0", "method": "notifications/cancelled", "params": {"requestId": number}}
-        self.requests.put((0, json.dumps(note).encode() + b"\n"))
+        self.requests.put(Request(0, _notification("notifications/cancelled", {"requestId": number})))
 
     def close(self, wait: bool = True) -> None:
         """End the child when it has answered, and wait for that."""
@@ -145,16 +139,37 @@ class Child(Owned):
 
         return threading.Thread(target=run, daemon=True)
 
+    def _send(self, request: Request, future: Future[Any] | None) -> None:
+        """Queue a request, and write it at once if it is the next, because waking a thread takes longer.
+
+        This needs the lock. Wherever an exception interrupts it, the writing thread finishes the request.
+        """
+        waiting = self.requests.waiting
+        try:
+            if future is not None:
+                self.calls[request.number] = future
+            waiting.append(request)
+            if waiting[0] is request:
+                self.to.offer(request.line, request.writes)
+                if request.writes == [len(request.line)]:
+                    waiting.popleft()
+        finally:
+            if waiting:
+                self.requests.wake()
+
     def _write(self) -> None:
-        while (request := self.requests.get()) is not None:
-            number, rest = request[0], memoryview(request[1])
-            try:
-                while rest:
-                    rest = rest[self.to.write(rest) :]
-                    with self.lock:
-                        self.begun = max(self.begun, number)
-            except OSError:
-                break  # the child has ended, which the reader notices too
+        waiting = self.requests.waiting
+        with contextlib.suppress(OSError):  # the child has ended, which the reader notices too
+            while self.requests.wait():
+                with self.lock:  # a caller may be writing the first request
+                    if not waiting:
+                        continue
+                    request = waiting[0]
+                if request is None:
+                    break
+                while rest := request.rest():
+                    request.writes.append(self.to.write(rest))
+                waiting.popleft()
         with self.lock:
             self.to.close()
         self.requests.close()
@@ -179,8 +194,9 @@ class Child(Owned):
         self.writing.join()
         with self.lock:
             left, self.calls = self.calls, {}
+        unsent = {request.number for request in self.requests.waiting.copy() if request and not request.writes}
         for number, future in left.items():
-            future.set_exception(Gone(self._why(), number <= self.begun))
+            future.set_exception(Gone(self._why(), number not in unsent))
         self.exited.set_result(None)
 
     def _answer(self, line: bytes) -> None:
@@ -264,14 +280,21 @@ class Single(Owned):
         self.process.returncode = 0
 
 
+_encode = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode
+
+
 def _request(method: str, params: dict[str, Any]) -> bytes:
     """Return a request up to its id."""
     request = {"jsonrpc": "2.0", "method": method, "params": params}
-    line = json.dumps(request, allow_nan=False, ensure_ascii=False, separators=(",", ":"))[:-1].encode() + b","
+    line = _encode(request)[:-1].encode() + b","
     if len(line) > LARGEST:
         text = f"the call has {len(line)} bytes; publish at most 16 MiB at once, for example the path of a file"
         raise Invalid(text, "invalid")
     return line
+
+
+def _notification(method: str, params: dict[str, Any]) -> bytes:
+    return _encode({"jsonrpc": "2.0", "method": method, "params": params}).encode() + b"\n"
 
 
 def _settle(future: Future[Any], answer: dict[str, Any]) -> None:

@@ -126,7 +126,7 @@ class Connection:
             # Only the program knows whether this attempt was the last. It logs an error then.
             self.failures[job.delivery.id, job.delivery.attempt] = error
             log.warning("the handler failed on item %d", job.delivery.id, exc_info=error)
-        self.child.call(Future(), "finish", {"job": number, **result_of(error)})
+        self.child.tell("finish", {"job": number, **result_of(error)})
         finished.set_result(None)
 
 

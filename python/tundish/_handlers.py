@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import contextvars
 import inspect
@@ -124,6 +123,8 @@ class Tasks:
     """Awaits a function in the running loop. Any thread may start and cancel jobs."""
 
     def __init__(self, handler: Callable[[Delivery], Awaitable[object]]) -> None:
+        import asyncio  # on demand (PY-1.2)
+
         if not callable(handler):
             raise Invalid(f"the handler {handler!r} is not a function; pass it without calling it", "invalid")
         _refuse_generator_function(handler)
@@ -143,6 +144,8 @@ class Tasks:
             self.loop.call_soon_threadsafe(self._cancel, job)
 
     def _start(self, job: Job) -> None:
+        import asyncio  # on demand (PY-1.2)
+
         async def handle() -> None:
             result: object = self.handler(job.delivery)
             if inspect.isawaitable(result):  # else it has done its work, which must not be repeated

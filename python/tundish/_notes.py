@@ -52,6 +52,8 @@ def _is_first(note: str) -> bool:
 
 def log_notes(answer: Any) -> None:
     """Log the notes of an answer, or of its rows. One that several rows have is logged once."""
+    if isinstance(answer, dict) and "notes" not in answer:
+        return
     rows = answer if isinstance(answer, list) else [answer]
     for note in dict.fromkeys(note for row in rows if isinstance(row, dict) for note in row.get("notes", ())):
         warn(note)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
+import sys
 import traceback
 from typing import Any
 
@@ -26,7 +26,9 @@ def result_of(error: BaseException | None) -> dict[str, Any]:
 def is_failure(error: BaseException) -> bool:
     """Report whether a handler has failed, as opposed to being cancelled, or asking to park or postpone its job."""
     leaves = _leaves(error)
-    harmless = asyncio.CancelledError, Park, RetryAfter
+    harmless: list[type[BaseException]] = [Park, RetryAfter]
+    if cancelled := getattr(sys.modules.get("asyncio"), "CancelledError", None):  # no task exists before its import
+        harmless.append(cancelled)
     return not any(all(isinstance(leaf, kind) for leaf in leaves) for kind in harmless)
 
 

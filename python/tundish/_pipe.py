@@ -57,6 +57,20 @@ class Pipe:
                 self._wait(select.POLLOUT)
         raise OSError(errno.EBADF, "the pipe is closed")
 
+    def offer(self, data: bytes, writes: list[int]) -> None:
+        """Write as much as fits without waiting, and append the number of those bytes to writes.
+
+        Python runs no signal handler between the write and the append, because extend does both in C. So not even
+        Ctrl-C can lose the number.
+        """
+        if not (self.polls and self.is_usable()):
+            return
+        try:
+            writes.extend(map(os.write, (self.fd,), (data,)))
+        except OSError as error:  # the pipe is full or broken, which the next write finds too
+            if error.errno is None:  # a signal handler has raised it
+                raise
+
     def close(self) -> None:
         fd, self.fd = self.fd, -1
         if fd < 0 or not self._is_at(fd):

@@ -1,4 +1,4 @@
-"""The requests that wait for a child's writing thread."""
+"""The requests that a child has yet to get."""
 
 from __future__ import annotations
 
@@ -9,11 +9,23 @@ import threading
 
 from ._pipe import Pipe
 
-Request = tuple[int, bytes]  # its number, or 0 for a notification, and its line
+
+class Request:
+    """A line for a child. number is 0 if it gets no answer."""
+
+    def __init__(self, number: int, line: bytes) -> None:
+        self.number, self.line = number, line
+        self.writes: list[int] = []  # the bytes that each write has taken
+
+    def rest(self) -> memoryview:
+        """Return what has not been written."""
+        return memoryview(self.line)[sum(self.writes) :]
 
 
 class Requests:
     """A queue for one thread, into which a signal handler or a finalizer may put too.
+
+    A request stays at the front until it is written whole, so the thread can finish what a caller has begun.
 
     That thread sleeps on a pipe. If it slept in a queue or a lock, Python 3.13 would keep a pointer to its
     stack. A fork in C reuses that stack for its own threads, and then crashes.
@@ -29,23 +41,26 @@ class Requests:
     def put(self, request: Request | None) -> None:
         """Add a request, or None to end the thread. In a fork, nobody gets it."""
         self.waiting.append(request)
+        self.wake()
 
+    def wake(self) -> None:
+        """Make the thread look at the queue."""
         sleep = self.sleeps
         if sleep != self.last_woken and self.button.is_usable():
             with self.closing, contextlib.suppress(OSError):  # the thread has just ended
                 self.button.write(b".")
             self.last_woken = sleep
 
-    def get(self) -> Request | None:
-        """Wait for the next request. In a fork, return None instead of waiting."""
+    def wait(self) -> bool:
+        """Wait until the queue is not empty. In a fork, return False instead of waiting."""
         while not self.waiting:
             self.sleeps += 1  # before the last look, so that a later put presses the button
             if not self.waiting and not self.alarm.read():
-                return None
-        return self.waiting.popleft()
+                return False
+        return True
 
     def close(self) -> None:
-        """Close the pipe, after the last get."""
+        """Close the pipe, after the last wait."""
         with self.closing:
             self.forget()
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -54,6 +53,8 @@ def _result(future: Future[T]) -> T:
 
 async def _await(steps: Steps[T]) -> T:
     """Take the steps, and let other tasks run meanwhile."""
+    import asyncio  # on demand (PY-1.2)
+
     try:
         future = next(steps)
         while True:

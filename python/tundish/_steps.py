@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import copy
 import itertools
 import math
@@ -17,7 +18,6 @@ from collections.abc import Callable, Generator, Iterable
 from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime
-from importlib import metadata
 from typing import Any, TypeVar
 
 from ._child import Child, Single, forget_inherited, starting
@@ -33,6 +33,7 @@ Steps = Generator["Future[Any]", Any, T]
 
 TRIES = 4  # of a call whose child ends, or that the program could not finish
 MAX_BATCH = 10_000  # items that the program takes in one call
+LARGE_BATCH = 100  # items from which one dedupe id saves more time than its extra round trips to PostgreSQL take
 
 
 @dataclass(frozen=True)
@@ -204,11 +205,20 @@ class Core:
             raise Invalid(f"payloads is one {type(payloads).__name__}; give a list, or call publish", "invalid")
         values = list(itertools.islice(payloads, MAX_BATCH + 1))
         ids = [dedupe(value) if dedupe else None for value in values]
-        items = [
-            parameters(payload=value, key=key(value) if callable(key) else key, dedupe=given or new_id(), **times)
-            for value, given in zip(values, ids, strict=True)
-        ]
-        rows = yield from self.call("publish_many", True, queue=queue, items=items)
+        shared = parameters(**times)
+        items = [{"payload": value, **shared} for value in values]
+        if key is not None:
+            for item in items:
+                item["key"] = key(item["payload"]) if callable(key) else key
+
+        # A dedupe id lets the next child repeat the call. The program takes one for a whole batch that is not delayed.
+        takes_one_id = len(items) >= LARGE_BATCH and not any(ids) and shared.keys().isdisjoint(("delay", "at"))
+        if not takes_one_id:
+            for item, given in zip(items, ids, strict=True):
+                item["dedupe"] = given or new_id()
+
+        batch_id = new_id() if takes_one_id else None
+        rows = yield from self.call("publish_many", True, queue=queue, items=items, dedupe=batch_id)
         return list(map(item_of, rows, ids))
 
     def subscribe(self, name: str, subscriber: str | None, **rules: Any) -> Steps[None]:
@@ -264,11 +274,20 @@ def find() -> str:
 
 def check(answer: dict[str, Any], program: str | None) -> None:
     """Refuse a program of another version: a package named tundish replaces ours."""
-    try:
-        own = metadata.version("tundish-go")
-    except metadata.PackageNotFoundError:
+    own = installed_version()
+    if own is None:
         return  # the package runs from its sources
     release = re.compile(r"\d+\.\d+")
     theirs = str(answer.get("version"))
     if release.findall(own)[:1] != release.findall(theirs)[:1]:
         raise Error(f"{program} has version {theirs}, and tundish-go has {own}; install tundish-go again")
+
+
+def installed_version() -> str | None:
+    """Return the version of tundish-go. importlib.metadata would take longer to import than the program to start."""
+    for folder in sys.path:
+        with contextlib.suppress(OSError):  # it is missing, or an archive
+            for name in os.listdir(folder or "."):
+                if name.startswith("tundish_go-") and name.endswith(".dist-info"):
+                    return name.removeprefix("tundish_go-").removesuffix(".dist-info")
+    return None

@@ -128,9 +128,9 @@ func TestNullOrEmptyArgumentCountsAsOmitted(t *testing.T) {
 // White space, and a name that is given twice, are as in any JSON.
 // Rules: MCP-5.3
 func TestArgumentsAreReadAsAnyJSON(t *testing.T) {
-	schema := rpc.SchemaOf[handlers.AckInput]()
+	arguments := rpc.ArgumentsOf[handlers.AckInput]()
 	var input handlers.AckInput
-	refused, err := decodeToolArguments(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
+	refused, err := decodeToolArguments(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), arguments, &input)
 	if refused != nil || err != nil || input.Note != "b" || input.As != "" || !slices.Equal(input.IDs, []int64{1, 2}) {
 		t.Errorf("%+v, %+v, %v", input, refused, err)
 	}

@@ -24,8 +24,8 @@ type tool struct {
 // addTool registers a tool whose schemas are derived from In and Out. Unlike the SDK's typed tools,
 // it does not round large numbers.
 func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, *rpc.Call, In) (Out, error)) {
-	in := rpc.SchemaOf[In]()
-	definition := t.toSDK(in)
+	in := rpc.ArgumentsOf[In]()
+	definition := t.toSDK(in.Schema)
 	definition.OutputSchema = rpc.SchemaOf[Out]()
 	to.AddTool(definition, func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		var input In
@@ -56,8 +56,8 @@ func (t tool) toSDK(in *jsonschema.Schema) *sdk.Tool {
 // returns a protocol error. If they do not match the schema, it returns a tool result that tells
 // the model what to correct (MCP-5). It does not use a schema validator, whose errors would name
 // neither the argument nor the remedy.
-func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
-	err := rpc.DecodeArguments(given, schema, input)
+func decodeToolArguments[In any](given json.RawMessage, arguments rpc.Arguments[In], input *In) (*sdk.CallToolResult, error) {
+	err := arguments.Decode(given, input)
 	if _, protocol := errors.AsType[*jsonrpc.Error](err); err == nil || protocol {
 		return nil, err
 	}

@@ -1,7 +1,7 @@
 package rpc
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/json"
 	"maps"
 	"math"
@@ -9,11 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/go-json-experiment/json/jsontext"
 	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/jsonsplit"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -25,41 +26,81 @@ const (
 	typeArray   = "array"
 )
 
-// DecodeArguments checks the arguments of a tool or a method against a schema, and decodes them
-// into input.
-func DecodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
+// Arguments checks and decodes the arguments of a tool or a method, which are the fields of the struct In. It is safe
+// for concurrent use.
+type Arguments[In any] struct {
+	Schema *jsonschema.Schema
+	fields map[string][]int // the index of each field of In, by its name in JSON
+}
+
+// ArgumentsOf returns the Arguments for the struct In.
+func ArgumentsOf[In any]() Arguments[In] {
+	fields := map[string][]int{}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[In]()) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		fields[cmp.Or(name, field.Name)] = field.Index
+	}
+	return Arguments[In]{Schema: SchemaOf[In](), fields: fields}
+}
+
+// Requiring returns the same arguments, of which only the named ones are required.
+func (a Arguments[In]) Requiring(names ...string) Arguments[In] {
+	schema := *a.Schema
+	schema.Required = names
+	return Arguments[In]{Schema: &schema, fields: a.fields}
+}
+
+// Decode checks the given arguments against the schema, and decodes them into input. It scans a [Document] once, and
+// does not copy it, so the caller must not change given afterward.
+func (a Arguments[In]) Decode(given json.RawMessage, input *In) error {
 	if len(given) == 0 || string(given) == "null" {
 		given = json.RawMessage("{}")
 	}
-	var texts map[string]json.RawMessage
-	if err := json.Unmarshal(given, &texts); err != nil || texts == nil {
+	texts, _, err := jsonsplit.Members(given)
+	if err != nil {
 		return &jsonrpc.Error{Code: jsonrpc.CodeInvalidParams, Message: "arguments is not an object"}
 	}
-
-	rewritten, err := checkArguments(texts, schema)
-	if err != nil {
+	if err := checkArguments(texts, a.Schema); err != nil {
 		return err
 	}
-	if rewritten {
-		given = json.RawMessage(domain.JSON(texts))
-	}
 
-	if err := json.Unmarshal(given, input); err != nil {
+	if err := a.setFields(texts, input); err != nil {
 		return domain.Invalidf("check their types", "the arguments cannot be decoded: %v", err)
 	}
 	return nil
 }
 
+// setFields decodes checked arguments into the fields of input, unless that has its own way to decode them.
+func (a Arguments[In]) setFields(texts jsonsplit.Object, input *In) error {
+	if custom, ok := any(input).(json.Unmarshaler); ok {
+		return custom.UnmarshalJSON([]byte(domain.JSON(texts)))
+	}
+
+	fields := reflect.ValueOf(input).Elem()
+	for name, text := range texts {
+		switch field := fields.FieldByIndex(a.fields[name]).Addr().Interface().(type) {
+		case *Document:
+			*field = Document(text)
+		case *string:
+			*field = texts.Text(name)
+		default:
+			if err := json.Unmarshal(text, field); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // checkArguments checks each argument in texts against the schema. It rewrites integers that
-// encoding/json would reject, such as 17.0, and reports whether it rewrote any argument. It removes
-// arguments that are null, because hosts send null for an argument that was left out. A null is
-// kept only where the schema allows any value.
-func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema) (rewritten bool, err error) {
+// encoding/json would reject, such as 17.0. It removes arguments that are null, because hosts send
+// null for an argument that was left out. A null is kept only where the schema allows any value.
+func checkArguments(texts jsonsplit.Object, schema *jsonschema.Schema) error {
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		property := schema.Properties[name]
 		switch {
 		case property == nil:
-			return false, domain.Invalidf("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
+			return domain.Invalidf("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
 		case property.Type == "": // any value is allowed, even one that Go cannot represent
 			continue
 		case string(texts[name]) == "null":
@@ -69,19 +110,19 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 
 		normalized, problem := checkValue(property.Type, texts[name])
 		if problem != "" {
-			return false, domain.Invalidf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
+			return domain.Invalidf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
 		}
 		if normalized != "" {
-			texts[name], rewritten = json.RawMessage(normalized), true
+			texts[name] = json.RawMessage(normalized)
 		}
 	}
 
 	for _, name := range schema.Required {
 		if texts[name] == nil {
-			return false, domain.Invalidf(remedyFor(schema.Properties[name]), "%s is missing", name)
+			return domain.Invalidf(remedyFor(schema.Properties[name]), "%s is missing", name)
 		}
 	}
-	return rewritten, nil
+	return nil
 }
 
 // checkValue checks that a JSON value has the given type. On a mismatch, problem is a phrase for
@@ -137,12 +178,7 @@ func checkInteger(text json.RawMessage) (normalized, problem string) {
 // checkUnicode returns a problem if a JSON string is not valid Unicode, and otherwise "".
 // encoding/json would silently replace the bad characters.
 func checkUnicode(text json.RawMessage) string {
-	const replacement = "\uFFFD"
-	var decoded string
-	err := json.Unmarshal(text, &decoded)
-	intended := bytes.Count(text, []byte(replacement)) + bytes.Count(bytes.ToLower(text), []byte(`\ufffd`))
-	wasReplaced := strings.Count(decoded, replacement) > intended
-	if err != nil || !utf8.Valid(text) || wasReplaced {
+	if _, err := jsontext.AppendUnquote(nil, text); err != nil {
 		return "holds half of a character"
 	}
 	return ""

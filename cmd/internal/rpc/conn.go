@@ -89,6 +89,10 @@ func NewConn(deps netprogram.ServerDeps, protocol Protocol) *Conn {
 // HasLine reports whether a whole line has arrived that Read has yet to return.
 func (c *Conn) HasLine() bool { return c.lines.HasLine() }
 
+// UseGoPoller makes Read wait without occupying a thread, if the input is a socket. That pays when most messages wake
+// other goroutines. Only the reading goroutine may call it.
+func (c *Conn) UseGoPoller() { c.lines.UseGoPoller() }
+
 // InputEnded returns a channel that is closed when the input has ended.
 func (c *Conn) InputEnded() <-chan struct{} { return c.inputEnded }
 
@@ -121,6 +125,9 @@ func (c *Conn) Close() error {
 func (c *Conn) Read(context.Context) (jsonrpc.Message, error) {
 	for {
 		line, whole, err := c.nextLine()
+		if err != nil {
+			c.lines.Release()
+		}
 		switch {
 		case errors.Is(err, io.EOF):
 			close(c.inputEnded)

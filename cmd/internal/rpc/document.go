@@ -2,8 +2,10 @@ package rpc
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -26,6 +28,35 @@ func (d Document) MarshalJSON() ([]byte, error) {
 		return d, nil
 	}
 	return []byte(domain.JSON(string(d))), nil
+}
+
+// EncodeWithPayloads returns value as JSON, with the given payloads in its members "payload", in order. Those members
+// must be empty documents. This scans each payload once, whereas encoding/json would scan it a second time, and slowly.
+func EncodeWithPayloads(value any, payloads ...Document) json.RawMessage {
+	const name, empty = `"payload":`, `""` // this cannot occur inside a string, where quotes are escaped
+	rest := domain.JSON(value)
+
+	size := len(rest)
+	for _, payload := range payloads {
+		size += len(payload)
+	}
+
+	encoded := make([]byte, 0, size)
+	for _, payload := range payloads {
+		var before string
+		before, rest, _ = strings.Cut(rest, name+empty)
+		encoded = append(encoded, before+name...)
+		encoded = append(encoded, payload.inOneLine()...)
+	}
+	return append(encoded, rest...)
+}
+
+// inOneLine returns the document as MarshalJSON does, but without line breaks. A stored payload has none.
+func (d Document) inOneLine() []byte {
+	if bytes.IndexByte(d, '\n') < 0 && d.isPortable() {
+		return d
+	}
+	return []byte(domain.JSON(d))
 }
 
 // MaxPortableDepth is how deeply a portable document may be nested. Common parsers allow at least

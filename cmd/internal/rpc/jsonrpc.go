@@ -3,10 +3,12 @@ package rpc
 import (
 	"bytes"
 	"encoding/json"
+	"strconv"
 	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/jsonsplit"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -18,6 +20,12 @@ const verbatimIDPrefix = "\x00"
 // sdkID converts the JSON text of a request id into an id that survives a round trip through the
 // SDK. encodeMessage converts it back.
 func sdkID(text json.RawMessage) jsonrpc.ID {
+	const exactBits = 53 // a float64 holds every integer of this size
+	if number, err := strconv.ParseUint(string(text), 10, exactBits); err == nil {
+		id, _ := jsonrpc.MakeID(float64(number)) // it accepts any whole number
+		return id
+	}
+
 	var value any
 	_ = json.Unmarshal(text, &value) // a number may be too large
 	id, err := jsonrpc.MakeID(value)
@@ -35,43 +43,36 @@ func isID(text json.RawMessage) bool {
 }
 
 // decodeMessage decodes the first message of a line. id is the JSON text of its id, if it has one,
-// and rest is the text after the message. If deep is set, a request may be nested more deeply than
-// the SDK allows.
-func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.RawMessage, rest []byte, err error) {
-	first, id, rest, err := splitFirstMessage(line)
+// and rest is the text after the message.
+//
+// If isPlain is set, a valid request bypasses the SDK. Its parameters are then scanned only once,
+// share the memory of line, and may be nested more deeply than the SDK allows.
+func decodeMessage(line []byte, isPlain bool) (message jsonrpc.Message, id json.RawMessage, rest []byte, err error) {
+	members, rest, err := jsonsplit.Members(line)
 	if err != nil {
-		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // any remaining error recurs in DecodeMessage
+		line = truncateNesting(line)
+		if members, rest, err = jsonsplit.Members(line); err != nil {
+			return nil, nil, nil, err
+		}
 	}
 
-	message, err = jsonrpc.DecodeMessage(first)
-	if err != nil && deep {
-		message, err = decodeDeep(first)
-	}
-	if err != nil {
+	id = members["id"]
+	method := members.Text("method")
+	isValidRequest := members.Text("jsonrpc") == "2.0" && method != "" && (id == nil || isID(id))
+	if isPlain && isValidRequest {
+		message = &jsonrpc.Request{Method: method, Params: members["params"]}
+	} else if message, err = jsonrpc.DecodeMessage(line[:len(line)-len(rest)]); err != nil {
 		return nil, id, rest, err
 	}
 
 	request, ok := message.(*jsonrpc.Request)
 	switch {
-	case ok && request.IsCall():
+	case ok && isID(id):
 		request.ID = sdkID(id)
 	case ok && request.Method == methodCancelled:
 		request.Params = rewriteCancelledID(request.Params)
 	}
 	return message, id, rest, nil
-}
-
-// splitFirstMessage returns the first JSON value of a line, its id, and the rest of the line.
-func splitFirstMessage(line []byte) (first []byte, id json.RawMessage, rest []byte, err error) {
-	var envelope struct {
-		ID json.RawMessage `json:"id"`
-	}
-	reader := json.NewDecoder(bytes.NewReader(line))
-	if err := reader.Decode(&envelope); err != nil {
-		return line, envelope.ID, nil, err
-	}
-	end := reader.InputOffset()
-	return line[:end], envelope.ID, line[end:], nil
 }
 
 // leadingID returns the id of a truncated message, or nil if its first bytes contain none (IN-2).
@@ -108,26 +109,6 @@ func whyUnreadable(line []byte) string {
 		return err.Error()
 	}
 	return "the line is not one JSON-RPC message; arrays and objects in it may be nested 1000 deep"
-}
-
-// decodeDeep decodes a message whose parameters are too deeply nested for the SDK. It has the SDK
-// decode the message without the parameters, and then puts them back.
-func decodeDeep(line []byte) (jsonrpc.Message, error) {
-	var members map[string]json.RawMessage
-	if err := json.Unmarshal(line, &members); err != nil {
-		return nil, err
-	}
-	params := members["params"]
-	delete(members, "params")
-	message, err := jsonrpc.DecodeMessage([]byte(domain.JSON(members)))
-	if err != nil {
-		return nil, err
-	}
-
-	if request, ok := message.(*jsonrpc.Request); ok {
-		request.Params = params
-	}
-	return message, nil
 }
 
 // maxKeptDepth is the nesting depth at which truncateNesting cuts a request. It is deeper than any
@@ -190,6 +171,10 @@ func rewriteCancelledID(params json.RawMessage) json.RawMessage {
 
 // encodeMessage encodes a message as one line. A response gets its id exactly as the host wrote it.
 func encodeMessage(message jsonrpc.Message) ([]byte, error) {
+	if frame, ok := frameOfResult(message); ok {
+		return frame, nil
+	}
+
 	frame, err := jsonrpc.EncodeMessage(message)
 	if err != nil {
 		return nil, err
@@ -200,6 +185,22 @@ func encodeMessage(message jsonrpc.Message) ([]byte, error) {
 		}
 	}
 	return append(frame, '\n'), nil
+}
+
+// frameOfResult encodes the usual response, which has a numeric id and a result on one line. The SDK would scan that
+// result again. ok is false for any other message.
+func frameOfResult(message jsonrpc.Message) (frame []byte, ok bool) {
+	response, ok := message.(*jsonrpc.Response)
+	if !ok || response.Error != nil || len(response.Result) == 0 || bytes.IndexByte(response.Result, '\n') >= 0 {
+		return nil, false
+	}
+	id, ok := response.ID.Raw().(int64)
+	if !ok {
+		return nil, false
+	}
+
+	head := strconv.AppendInt([]byte(`{"jsonrpc":"2.0","id":`), id, 10)
+	return bytes.Join([][]byte{head, []byte(`,"result":`), response.Result, []byte("}\n")}, nil), true
 }
 
 // ElideMiddle shortens a long text by removing its middle.

@@ -3,6 +3,7 @@ package rpcserver
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -150,17 +151,19 @@ func (s *server) handle(ctx context.Context, subscription string, d app.Delivery
 	s.jobs[job] = result
 	s.mu.Unlock()
 
-	s.notify("handle", jobRow{
-		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key, Payload: rpc.Document(d.Payload),
+	row := jobRow{
+		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key,
 		CreatedAt: d.CreatedAt.Unix(), ExpiresAt: max(d.ExpiresAt.Unix(), 0), Attempt: d.Attempt,
-	})
+	}
+	s.notify("handle", rpc.EncodeWithPayloads(row, rpc.Document(d.Payload)))
+
 	for cancelled := ctx.Done(); ; {
 		select {
 		case err := <-result:
 			return err
 		case <-cancelled:
 			cancelled = nil
-			s.notify("abort", map[string]int64{"job": job})
+			s.notify("abort", json.RawMessage(domain.JSON(map[string]int64{"job": job})))
 			continue
 		case <-s.conn.InputEnded():
 		case <-s.conn.Stopped():
@@ -173,16 +176,10 @@ func (s *server) handle(ctx context.Context, subscription string, d app.Delivery
 	}
 }
 
-// notify writes a notification. It encodes the whole message itself, because package jsonrpc takes encoded
-// parameters, and would scan a job's payload once more.
-func (s *server) notify(method string, params any) {
-	notification := struct {
-		Version string `json:"jsonrpc"`
-		Method  string `json:"method"`
-		Params  any    `json:"params"`
-	}{"2.0", method, params}
-
-	if err := s.conn.WriteFrame([]byte(domain.JSON(notification) + "\n")); err != nil {
+// notify writes a notification. It builds the line itself, because package jsonrpc would scan a job's payload once more.
+func (s *server) notify(method string, params json.RawMessage) {
+	head := `{"jsonrpc":"2.0","method":"` + method + `","params":`
+	if err := s.conn.WriteFrame(slices.Concat([]byte(head), params, []byte("}\n"))); err != nil {
 		s.endAfterFailedWrite(err)
 	}
 }

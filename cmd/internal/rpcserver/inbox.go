@@ -173,7 +173,7 @@ func (s *server) pullRows(ctx context.Context, c *rpc.Call, input pullRowsInput)
 	_, err = c.RunDelivery(ctx, func(d *rpc.Delivery) error {
 		request.Form = func(plan inbox.Plan) ([]byte, error) {
 			placeholder := []byte("in the frame")
-			return placeholder, d.SetResult(json.RawMessage(domain.JSON(rowsOf(plan, items))))
+			return placeholder, d.SetResult(encodeRows(plan, items))
 		}
 
 		pull := func(svc *service.Service) error {
@@ -209,10 +209,11 @@ type itemRow struct {
 	Attempt      int64        `json:"attempt,omitempty"` // of a leased item
 }
 
-// rowsOf returns the result of the method pull: a status row for the subscription, and then a row
+// encodeRows returns the result of the method pull: a status row for the subscription, and then a row
 // for each item.
-func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
+func encodeRows(plan inbox.Plan, items []inbox.Item) json.RawMessage {
 	rows := []any{}
+	var payloads []rpc.Document
 	for _, b := range plan.Batches {
 		if !b.Printed {
 			continue
@@ -230,9 +231,10 @@ func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 			rows = append(rows, itemRow{
 				Item: item.ID, Queue: status.Queue, Subscription: status.Subscription,
 				Text: text, Truncated: slices.Contains(b.Truncated, item.ID),
-				Key: item.Key, Payload: item.Payload, Attempt: attempts[item.ID],
+				Key: item.Key, Attempt: attempts[item.ID],
 			})
+			payloads = append(payloads, item.Payload)
 		}
 	}
-	return rows
+	return rpc.EncodeWithPayloads(rows, payloads...)
 }

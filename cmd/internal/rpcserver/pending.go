@@ -7,7 +7,6 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
@@ -35,7 +34,7 @@ func (s *server) deferPublish(ctx context.Context, request *jsonrpc.Request) boo
 	}
 
 	var input handlers.PublishInput
-	if rpc.DecodeArguments(request.Params, s.publishSchema(), &input) != nil {
+	if s.publishArguments().Decode(request.Params, &input) != nil {
 		return false
 	}
 	message, err := s.MessageOf(ctx, input)

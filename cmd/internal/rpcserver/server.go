@@ -9,10 +9,10 @@ import (
 	"io"
 	"sync"
 
-	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/tundish-go/tundish/cmd/internal/lib/jsonsplit"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/cmd/internal/rpc"
 	"github.com/tundish-go/tundish/cmd/internal/rpc/handlers"
@@ -29,8 +29,8 @@ type server struct {
 	conn    *rpc.Conn
 	methods map[string]method
 
-	pending       pendingPublishes // used only by the reading goroutine
-	publishSchema func() *jsonschema.Schema
+	pending          pendingPublishes // used only by the reading goroutine
+	publishArguments func() rpc.Arguments[handlers.PublishInput]
 
 	waitingCalls sync.WaitGroup // the goroutines of calls that may wait
 	consumers    sync.RWMutex   // each running consume holds a read lock; shutdown takes the write lock
@@ -52,7 +52,7 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 			return &jsonrpc.Response{ID: id, Error: methodError(err)}
 		},
 	})
-	s.publishSchema = sync.OnceValue(rpc.SchemaOf[handlers.PublishInput])
+	s.publishArguments = sync.OnceValue(rpc.ArgumentsOf[handlers.PublishInput])
 	s.methods = s.methodTable()
 
 	stop := context.AfterFunc(ctx, func() {
@@ -95,7 +95,7 @@ func (s *server) exitError(ctx context.Context) error {
 // begins to wait or is answered (RPC-4).
 func (s *server) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
-		s.cancel(request)
+		s.handleNotification(ctx, request)
 		return
 	}
 	if s.deferPublish(ctx, request) {
@@ -106,6 +106,10 @@ func (s *server) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !mayWait(request) {
 		s.runMethod(ctx, request)
 		return
+	}
+
+	if request.Method == "consume" {
+		s.conn.UseGoPoller() // from now on, most messages are results that wake a worker (RPC-6.6)
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
@@ -130,14 +134,21 @@ func mayWait(request *jsonrpc.Request) bool {
 	if request.Method != "pull" && request.Method != "send" {
 		return request.Method == "consume"
 	}
-	var params struct {
-		Wait json.RawMessage `json:"wait"`
-	}
-	return json.Unmarshal(request.Params, &params) == nil && params.Wait != nil
+	params, _, _ := jsonsplit.Members(request.Params) // the method itself refuses bad parameters
+	return params["wait"] != nil
 }
 
-// cancel cancels the waiting call that a notification names. It ignores other notifications.
-func (s *server) cancel(request *jsonrpc.Request) {
+// handleNotification handles a request that gets no response. It finishes a job (RPC-6.5) or cancels a waiting call, and
+// ignores anything else.
+func (s *server) handleNotification(ctx context.Context, request *jsonrpc.Request) {
+	if request.Method == "finish" {
+		s.flushPending(ctx) // what the job has published must be stored before its ack
+		if _, err := s.methods["finish"](ctx, nil, request.Params); err != nil {
+			s.deps.Note("a job could not be finished: %v", err)
+		}
+		return
+	}
+
 	if target := s.conn.CallCancelledBy(request); target != nil && target.StopWaiting != nil {
 		target.StopWaiting()
 	}
@@ -157,6 +168,8 @@ func (s *server) respond(ctx context.Context, request *jsonrpc.Request, result a
 	response := &jsonrpc.Response{ID: request.ID}
 	if err != nil {
 		response.Error = methodError(err)
+	} else if encoded, isEncoded := result.(json.RawMessage); isEncoded {
+		response.Result = encoded
 	} else {
 		response.Result = json.RawMessage(domain.JSON(result))
 	}
@@ -176,10 +189,10 @@ func (s *server) endAfterFailedWrite(err error) {
 // typedMethod adapts a function with typed parameters to a method, which validates and decodes
 // them.
 func typedMethod[In, Out any](do func(context.Context, *rpc.Call, In) (Out, error)) method {
-	schema := sync.OnceValue(rpc.SchemaOf[In])
+	arguments := sync.OnceValue(rpc.ArgumentsOf[In])
 	return func(ctx context.Context, c *rpc.Call, params json.RawMessage) (any, error) {
 		var input In
-		if err := rpc.DecodeArguments(params, schema(), &input); err != nil {
+		if err := arguments().Decode(params, &input); err != nil {
 			return nil, err
 		}
 		return do(ctx, c, input)

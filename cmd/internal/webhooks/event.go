@@ -9,54 +9,37 @@ import (
 	"net/url"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/lib/jsonsplit"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/domain"
 )
-
-// eventFields holds the fields of an event that determine its key and its dedupe id. Each sender
-// uses different ones.
-type eventFields struct {
-	Repository struct { // GitHub
-		FullName string `json:"full_name"`
-	}
-	Project struct { // GitLab
-		Path string `json:"path_with_namespace"`
-	}
-	Event struct { // Slack
-		Channel string
-	}
-	Type      string
-	Challenge string
-	EventID   string `json:"event_id"`
-}
 
 // messageOf converts an event into a message to publish. form says that body is a URL-encoded form.
 // If the event is Slack's verification of the URL, there is nothing to publish, and messageOf
 // returns the challenge to send back.
 func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bool) (message app.Message, challenge string, err error) {
 	message = app.Message{Queue: hook.Queue, Payload: body}
-	sum := sha256.Sum256(body)
-	hash := "sha256:" + hex.EncodeToString(sum[:])
 	if form {
 		if message.Payload, err = formJSON(hook.Sender, body); err != nil {
 			return message, "", err
 		}
 	}
 
-	var event eventFields
-	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // only a best effort; the publish validates the JSON
-
 	var key string
 	switch hook.Sender {
 	case "github": // GitHub signs only the body, so its delivery id could be forged in a replay
-		key, message.Dedupe = event.Repository.FullName, hash
+		key = fieldsOf(message.Payload).Object("repository").Text("full_name")
+		message.Dedupe = digestOf(body)
 	case "gitlab":
-		key, message.Dedupe = event.Project.Path, cmp.Or(header.Get("Webhook-Id"), header.Get("Idempotency-Key"), hash)
+		key = fieldsOf(message.Payload).Object("project").Text("path_with_namespace")
+		message.Dedupe = idOrDigest(cmp.Or(header.Get("Webhook-Id"), header.Get("Idempotency-Key")), body)
 	case "slack":
-		if event.Type == "url_verification" {
-			return message, event.Challenge, nil
+		event := fieldsOf(message.Payload)
+		if event.Text("type") == "url_verification" {
+			return message, event.Text("challenge"), nil
 		}
-		key, message.Dedupe = event.Event.Channel, cmp.Or(event.EventID, hash)
+		key = event.Object("event").Text("channel")
+		message.Dedupe = idOrDigest(event.Text("event_id"), body)
 	default:
 		message.Dedupe = header.Get("Idempotency-Key")
 	}
@@ -66,6 +49,25 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 		message.Key = &key
 	}
 	return message, "", nil
+}
+
+// fieldsOf returns the fields of an event, or nil if it is not an object. The publish reports invalid JSON.
+func fieldsOf(payload []byte) jsonsplit.Object {
+	fields, _, _ := jsonsplit.Members(domain.TrimBOM(payload))
+	return fields
+}
+
+// idOrDigest returns the sender's id for an event, or the digest of its body if there is no id.
+func idOrDigest(id string, body []byte) string {
+	if id != "" {
+		return id
+	}
+	return digestOf(body)
+}
+
+func digestOf(body []byte) string {
+	sum := sha256.Sum256(body)
+	return "sha256:" + hex.EncodeToString(sum[:])
 }
 
 // formJSON converts a form to JSON. That is the value of its field "payload" or, for a Slack

@@ -24,6 +24,25 @@ type LineReader struct {
 	inLongLine bool   // the rest of a line that was too long must still be skipped
 	atEOF      bool
 	isAfterCR  bool // the last byte that was read is a carriage return
+
+	socket *os.File // a duplicate of File that Go's network poller watches, or nil
+}
+
+// UseGoPoller makes the reader wait without occupying a thread, if File is a socket. The goroutines that a line wakes
+// can then run on the reader's thread, which saves waking another. From then on, Next reads nothing if its deadline has
+// already passed. Call Release when you are done with the reader.
+func (r *LineReader) UseGoPoller() {
+	if r.socket == nil {
+		r.socket = registerSocket(r.File)
+	}
+}
+
+// Release undoes UseGoPoller. It does not close File.
+func (r *LineReader) Release() {
+	if r.socket != nil {
+		_ = r.socket.Close() // it was only read
+		r.socket = nil
+	}
 }
 
 // Line is a line without its newline. If Long is set, the line exceeded LineReader.MaxBytes, and Text
@@ -100,31 +119,42 @@ func (r *LineReader) skipLongLine(until time.Time) error {
 
 // fill reads more input into the buffer. It waits for input no longer than until.
 func (r *LineReader) fill(until time.Time) error {
-	if !until.IsZero() {
-		if err := WaitInput(r.File, time.Until(until)); err != nil {
-			return err
-		}
-	}
-
 	const step = 64 << 10
 	if cap(r.unread)-len(r.unread) < step {
 		r.unread = append(make([]byte, 0, 2*len(r.unread)+2*step), r.unread...)
 		FreeLargeBuffers(len(r.unread))
 	}
 
-	n, err := r.File.Read(r.unread[len(r.unread) : len(r.unread)+step])
+	n, err := r.read(r.unread[len(r.unread):len(r.unread)+step], until)
 	if r.SplitsAtCR {
 		n = r.convertLineEnds(r.unread[len(r.unread) : len(r.unread)+n])
 	}
 	r.unread = r.unread[:len(r.unread)+n]
 
-	switch {
-	case errors.Is(err, io.EOF):
+	if errors.Is(err, io.EOF) {
 		r.atEOF = true
-	case err != nil:
-		return &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err}
+		return nil
 	}
-	return nil
+	return err
+}
+
+// read reads once. It waits for input no longer than until.
+func (r *LineReader) read(p []byte, until time.Time) (n int, err error) {
+	if r.socket != nil {
+		n, err = readSocket(r.socket, p, until)
+	} else {
+		if !until.IsZero() {
+			if err := WaitInput(r.File, time.Until(until)); err != nil {
+				return 0, err
+			}
+		}
+		n, err = r.File.Read(p)
+	}
+
+	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, os.ErrDeadlineExceeded) {
+		return n, err
+	}
+	return n, &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err}
 }
 
 // convertLineEnds replaces CR and CRLF by LF in place, and returns the new length. A CRLF may span two reads.

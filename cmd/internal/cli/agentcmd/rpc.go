@@ -35,8 +35,10 @@ written. The command stops at the end of standard input, or at SIGTERM or SIGINT
 
 A leased item has "attempt". Pass it to nack and extend if workers share a name.
 publish_many takes "queue" and up to 10000 "items", each with the other parameters of
-publish. It stores all or none. subscribe takes "name" and the rules. lookup takes
-"workspace", "session" and "client_id", and returns the "state" of that outbox prompt.
+publish. It stores all or none. To repeat a large batch safely, give it one "dedupe" of
+its own; its items then take no dedupe, delay or at. subscribe takes "name" and the
+rules. lookup takes "workspace", "session" and "client_id", and returns the "state" of
+that outbox prompt.
 
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
 order_by_key, workers, backoff, drain, timeout and delete_after; see tundish docs
@@ -44,7 +46,7 @@ workers. It sends the notification "handle" for each item, and renews the lease
 until you call finish with its "job". With "error", the item is retried; otherwise it is
 acked. The notification "abort" asks you to finish a job early. To stop, send
 notifications/cancelled with the call's id as "requestId". After that, or after a
-signal, consume waits for the open jobs.
+signal, consume waits for the open jobs. finish may be a notification, without an id.
 finish also takes "park": true, or a duration as "retry_after". dead_letters takes
 "subscription" and "limit"; unpark takes "subscription", and "ids" or "all". job takes
 "id", or "queue" and "key", and returns the item with its "states". cancel takes "queue"

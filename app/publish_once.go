@@ -1,0 +1,69 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// PublishOnce is [Inbox.PublishAll] with one dedupe id for the whole batch, which is far cheaper than an id for each
+// message. If the queue remembers that id, nothing is stored, and the results are those of the earlier call. So an id
+// must only ever name one batch. No draft may have a release time or a dedupe id of its own (RPC-7.3).
+//
+// The id is recorded for the first item, and the ids of the other items follow that one's: see
+// storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because the request of a killed
+// client can reach a server after its repeat.
+func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, drafts []Draft) ([]Published, error) {
+	if err := checkBatchWithOneID(queue, dedupe, drafts); err != nil {
+		return nil, err
+	}
+	if len(drafts) == 0 {
+		return nil, nil
+	}
+	call := &publishCall{drafts: slices.Clone(drafts)}
+	call.drafts[0].dedupe = dedupe
+
+	err := in.insert(ctx, queue, MaxPayloadBytes, func(tx txn.Writer, now int64) (int, error) {
+		first, isRepeat, err := call.drafts[0].findDuplicate(tx, now)
+		if err != nil {
+			return 0, err
+		}
+		if isRepeat {
+			call.results, err = repeatedResults(first, len(drafts))
+			return 0, err
+		}
+		return storeCalls(tx, []*publishCall{call}, now)
+	})
+	if err != nil {
+		return nil, err
+	}
+	in.notifier.announce(queue)
+	return call.results, nil
+}
+
+func checkBatchWithOneID(queue, dedupe string, drafts []Draft) error {
+	for _, d := range drafts {
+		if d.dedupe != "" || d.release != (inbox.When{}) {
+			return domain.Invalidf("give each item its own dedupe id instead", "a batch with one dedupe id takes no item with dedupe, delay or at")
+		}
+	}
+	if err := checkOneQueue(queue, drafts); err != nil {
+		return err
+	}
+	return inbox.CheckDedupe(dedupe)
+}
+
+// repeatedResults returns the results of a batch of size messages that was stored before, given that of its first.
+func repeatedResults(first Published, size int) ([]Published, error) {
+	if first.ID == 0 {
+		return nil, domain.Invalidf("give the batch an id of its own", "the batch's dedupe id belongs to the scheduled message %d", first.Scheduled)
+	}
+	results := make([]Published, size)
+	for i := range results {
+		results[i] = Published{ID: first.ID + int64(i), Duplicate: true}
+	}
+	return results, nil
+}
