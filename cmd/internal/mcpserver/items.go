@@ -100,9 +100,26 @@ func (s *server) addShow(to *sdk.Server) {
 // fitsInResponse reports whether a response has room for the document twice: once in its structured
 // content, and once in its text.
 func fitsInResponse(d rpc.Document) bool {
-	if len(d) <= maxListBytes {
+	if len(d) <= maxListBytes || 2*mostEncodedBytes(d) <= maxResponseBytes {
 		return true
 	}
 	text, err := json.Marshal(domain.Escape(domain.JSON(d)))
 	return err == nil && 2*len(text) <= maxResponseBytes
+}
+
+// mostEncodedBytes returns an upper bound for the size of a document inside a result's text. It is much cheaper than
+// encoding the document.
+func mostEncodedBytes(d rpc.Document) int {
+	const quotes = len(`"\"\""`)        // those of the text, and of a document that becomes a string
+	const escapedTwice = len(`\\u0001`) // what one byte can become
+
+	size := quotes
+	for _, b := range d {
+		if isKept := ' ' <= b && b <= '~' && b != '"' && b != '\\' && b != '<' && b != '>' && b != '&'; isKept {
+			size++
+		} else {
+			size += escapedTwice
+		}
+	}
+	return size
 }

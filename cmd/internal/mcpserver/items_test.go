@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/rpc"
+	"github.com/tundish-go/tundish/domain"
 )
 
 // MCP-3, TIME-1: an item that waits for its time has a number, and a repeated publish
@@ -82,6 +85,48 @@ func TestAnswersFitTheHost(t *testing.T) {
 		r.send(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":` + call + `}}`)
 		if got := r.line(); len(got) > maxResponseBytes || !strings.Contains(got, `"truncated":true,"cut_from":2097154`) {
 			t.Errorf("%s gives %d bytes: %.200s", call, len(got), got)
+		}
+	}
+}
+
+// The payload and the call's id contain the values that stand in for a long result.
+// Rules: MCP-3.2
+func TestLongResultArrivesWholeAsTextAndAsStructure(t *testing.T) {
+	r := newRaw(t)
+	payload := `["a long text",{"a long object":true},"<\"é` + strings.Repeat("x", longResultBytes) + `",12345678901234567890]`
+	r.publish(payload)
+	r.send(`{"jsonrpc":"2.0","id":"a long text","method":"tools/call","params":{"name":"show","arguments":{"id":2}}}`)
+
+	var response struct {
+		ID     string
+		Result struct {
+			Content           []struct{ Text string }
+			StructuredContent json.RawMessage
+		}
+	}
+	line := r.line()
+	r.must(json.Unmarshal([]byte(line), &response))
+
+	structured := string(response.Result.StructuredContent)
+	if response.ID != "a long text" || response.Result.Content[0].Text != structured || !strings.Contains(structured, `"payload":`+payload) {
+		t.Errorf("%.500s", line)
+	}
+}
+
+// Rules: MCP-3.6
+func TestBoundOnAnEncodedDocumentHoldsForEveryCharacter(t *testing.T) {
+	texts := []string{"é", "\u2028", "\u202e", "\U000e0001"}
+	for b := range 256 {
+		texts = append(texts, string([]byte{byte(b)}))
+	}
+
+	for _, text := range texts {
+		text = strings.Repeat(text, 10)
+		for _, d := range []rpc.Document{rpc.Document(text), rpc.Document(`"` + text + `"`)} {
+			encoded, err := json.Marshal(domain.Escape(domain.JSON(d)))
+			if bound := mostEncodedBytes(d); err != nil || len(encoded) > bound {
+				t.Errorf("%q takes %d bytes, but the bound is %d (%v)", d, len(encoded), bound, err)
+			}
 		}
 	}
 }

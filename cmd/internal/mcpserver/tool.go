@@ -32,13 +32,30 @@ func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, *rpc
 		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		out, err := run(ctx, rpc.CallOf(request.Extra), input)
+		call := rpc.CallOf(request.Extra)
+		out, err := run(ctx, call, input)
 		if err != nil {
 			return errorResult(err), nil
 		}
-		text := domain.Escape(domain.JSON(out))
-		return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: json.RawMessage(text)}, nil
+		return structuredResult(call, domain.Escape(domain.JSON(out))), nil
 	})
+}
+
+// longResultBytes is the size from which a result bypasses the SDK.
+const longResultBytes = 4 << 10
+
+// structuredResult returns a result that has a JSON object twice: as its text, and as its structured content.
+func structuredResult(c *rpc.Call, object string) *sdk.CallToolResult {
+	text, structured := object, object
+	if len(object) >= longResultBytes {
+		text, structured = "a long text", `{"a long object":true}`
+		c.ReplaceInResult(domain.JSON(text), []byte(domain.JSON(object)))
+		c.ReplaceInResult(structured, []byte(object))
+	}
+
+	result := textResult(text)
+	result.StructuredContent = json.RawMessage(structured)
+	return result
 }
 
 func (t tool) toSDK(in *jsonschema.Schema) *sdk.Tool {

@@ -1,7 +1,9 @@
 package rpc
 
 import (
+	"bytes"
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -25,8 +27,45 @@ type Call struct {
 	// StopWaiting cancels a call of plain JSON-RPC that may wait. Only the reading goroutine uses it.
 	StopWaiting context.CancelFunc
 
-	mu       sync.Mutex
-	delivery *Delivery // set if the response carries items; guarded by mu
+	mu       sync.Mutex // guards the fields below
+	delivery *Delivery  // set if the response carries items
+	standIns []standIn
+}
+
+// standIn is a short JSON value that passes through the SDK in place of a long one.
+type standIn struct{ short, long []byte }
+
+// ReplaceInResult makes the connection write long where the call's result has short. Both are JSON values on one line,
+// and short must occur in the result exactly once. This keeps a long value from the SDK, which would scan it several
+// times.
+func (c *Call) ReplaceInResult(short string, long []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.standIns = append(c.standIns, standIn{short: []byte(short), long: long})
+}
+
+// withLongValues returns an encoded response with the replacements that ReplaceInResult has asked for. It never
+// searches a long value, because that may contain any text.
+func (c *Call) withLongValues(frame []byte) []byte {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.standIns) == 0 {
+		return frame
+	}
+
+	// The last occurrence is the one in the result, since the host's id comes before that.
+	position := func(s standIn) int { return bytes.LastIndex(frame, s.short) }
+	slices.SortFunc(c.standIns, func(a, b standIn) int { return position(a) - position(b) })
+
+	var parts [][]byte
+	copied := 0
+	for _, s := range c.standIns {
+		if start := position(s); start >= copied { // an error response has no stand-ins
+			parts = append(parts, frame[copied:start], s.long)
+			copied = start + len(s.short)
+		}
+	}
+	return bytes.Join(append(parts, frame[copied:]), nil)
 }
 
 // Yield lets the next call begin. It is safe to call more than once.

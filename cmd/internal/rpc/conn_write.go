@@ -26,6 +26,7 @@ func (c *Conn) Write(_ context.Context, message jsonrpc.Message) error {
 		return c.WriteFrame(frame)
 	}
 	defer c.markAnswered(pending)
+	frame = pending.withLongValues(frame)
 
 	d := pending.currentDelivery()
 	cancelled := pending.cancelled.Load()

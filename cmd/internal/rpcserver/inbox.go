@@ -37,7 +37,7 @@ func (s *server) methodTable() map[string]method {
 		"unpark":       typedMethod(s.unpark),
 		"set_paused":   typedMethod(s.setPaused),
 
-		"list_scheduled": typedMethod(s.ScheduledRows),
+		"list_scheduled": typedMethod(s.listScheduled),
 		"list_periodic":  typedMethod(s.listPeriodic),
 		"unschedule":     typedMethod(s.Unschedule),
 		"lookup":         typedMethod(s.lookup),
@@ -120,6 +120,19 @@ func (s *server) extendRows(ctx context.Context, c *rpc.Call, input extendInput)
 		return nil
 	})
 	return rows, err
+}
+
+func (s *server) listScheduled(ctx context.Context, c *rpc.Call, input handlers.ListScheduledInput) (json.RawMessage, error) {
+	rows, err := s.ScheduledRows(ctx, c, input)
+	if err != nil {
+		return nil, err
+	}
+
+	payloads := make([]rpc.Document, len(rows))
+	for i := range rows {
+		payloads[i], rows[i].Payload = rows[i].Payload, nil
+	}
+	return rpc.EncodeWithPayloads(rows, payloads...), nil
 }
 
 type pullRowsInput struct {

@@ -2,6 +2,7 @@ package rpcserver
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/rpc"
@@ -27,13 +28,13 @@ type jobStatesRow struct {
 	States   map[string]app.JobState `json:"states"`
 }
 
-func (s *server) job(ctx context.Context, c *rpc.Call, input jobInput) (jobStatesRow, error) {
+func (s *server) job(ctx context.Context, c *rpc.Call, input jobInput) (json.RawMessage, error) {
 	byKey := input.Queue != "" || input.Key != ""
 	switch {
 	case byKey && input.ID != 0:
-		return jobStatesRow{}, domain.Invalidf("give one of them", "an id and a key exclude each other")
+		return nil, domain.Invalidf("give one of them", "an id and a key exclude each other")
 	case !byKey && input.ID < 1:
-		return jobStatesRow{}, domain.Invalidf("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
+		return nil, domain.Invalidf("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
 	}
 	var job app.Job
 	err := s.WithService(ctx, c, func(svc *service.Service) (err error) {
@@ -44,12 +45,16 @@ func (s *server) job(ctx context.Context, c *rpc.Call, input jobInput) (jobState
 		}
 		return err
 	})
-	return newJobStatesRow(job), err
+	if err != nil {
+		return nil, err
+	}
+	return rpc.EncodeWithPayloads(newJobStatesRow(job), job.Payload), nil
 }
 
-// newJobStatesRow lists a job's states and failures under the names that its consumers use (PY-7.5).
+// newJobStatesRow lists a job's states and failures under the names that its consumers use (PY-7.5). It leaves
+// the payload empty.
 func newJobStatesRow(job app.Job) jobStatesRow {
-	row := jobStatesRow{ID: job.ID, Queue: job.Queue, Key: job.Key, Payload: job.Payload, States: map[string]app.JobState{}}
+	row := jobStatesRow{ID: job.ID, Queue: job.Queue, Key: job.Key, States: map[string]app.JobState{}}
 	for subscription := range job.States {
 		name := jobs.ConsumerName(subscription, job.Queue)
 		row.States[name] = job.State(name)

@@ -3,6 +3,7 @@ package rpcserver
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/rpc"
@@ -23,8 +24,9 @@ type deadLetterRow struct {
 	Error   string       `json:"error,omitempty"`
 }
 
-func (s *server) deadLetters(ctx context.Context, c *rpc.Call, input deadLettersInput) ([]deadLetterRow, error) {
+func (s *server) deadLetters(ctx context.Context, c *rpc.Call, input deadLettersInput) (json.RawMessage, error) {
 	rows := []deadLetterRow{}
+	var payloads []rpc.Document
 	err := s.WithService(ctx, c, func(svc *service.Service) error {
 		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
 		if err != nil {
@@ -32,17 +34,12 @@ func (s *server) deadLetters(ctx context.Context, c *rpc.Call, input deadLetters
 		}
 
 		for _, letter := range letters {
-			rows = append(rows, deadLetterRow{
-				Item:    letter.ID,
-				Queue:   letter.Queue,
-				Key:     letter.Key,
-				Payload: letter.Payload,
-				Error:   letter.Error,
-			})
+			rows = append(rows, deadLetterRow{Item: letter.ID, Queue: letter.Queue, Key: letter.Key, Error: letter.Error})
+			payloads = append(payloads, letter.Payload)
 		}
 		return nil
 	})
-	return rows, err
+	return rpc.EncodeWithPayloads(rows, payloads...), err
 }
 
 type unparkInput struct {

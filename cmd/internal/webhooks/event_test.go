@@ -8,6 +8,7 @@ import (
 	"testing/iotest"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 )
 
 // Rules: HOOK-IN-1.4, IN-1.1
@@ -37,6 +38,32 @@ func TestGitHubMaySendJSONOrAForm(t *testing.T) {
 			if string(item.Payload) != event || item.Key == nil || *item.Key != "github:me/app" {
 				t.Errorf("%+v is stored as %s", test, item.JSON())
 			}
+		}
+	}
+}
+
+func TestKeyAndDedupeIDComeFromTheSendersOwnFields(t *testing.T) {
+	const wrongKinds = `{"repository":"me/app","project":{"path_with_namespace":7},"event":[],"event_id":1}`
+	const all = `{"nested":{"repository":{"full_name":"no"}},"repository":{"full_name":"me/\u0061pp"},` +
+		`"project":{"path_with_namespace":"we/app"},"event":{"channel":"C1"},"event_id":"E1"}`
+
+	for _, test := range []struct{ sender, body, key, dedupe string }{
+		{"github", all, "github:me/app", digestOf([]byte(all))},
+		{"gitlab", all, "gitlab:we/app", digestOf([]byte(all))},
+		{"slack", all, "slack:C1", "E1"},
+		{"json", all, "", ""},
+		{"github", wrongKinds, "", digestOf([]byte(wrongKinds))},
+		{"gitlab", wrongKinds, "", digestOf([]byte(wrongKinds))},
+		{"slack", wrongKinds, "", digestOf([]byte(wrongKinds))},
+		{"github", "[1]", "", digestOf([]byte("[1]"))},
+	} {
+		message, _, err := messageOf(netprogram.Webhook{Sender: test.sender}, http.Header{}, []byte(test.body), false)
+		key := ""
+		if message.Key != nil {
+			key = *message.Key
+		}
+		if err != nil || key != test.key || message.Dedupe != test.dedupe {
+			t.Errorf("%+v has the key %q and the dedupe id %q (%v)", test, key, message.Dedupe, err)
 		}
 	}
 }
