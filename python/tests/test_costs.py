@@ -85,15 +85,18 @@ def test_job_is_one_write_without_an_answer(path: pathlib.Path, command: Command
     assert not any("id" in request for request in results)
 
 
-# Rules: PY-8.6
-@pytest.mark.parametrize(("size", "options", "dedupe_ids"), [
+BATCHES = [
     (LARGE_BATCH, {}, 1),
     (LARGE_BATCH, {"key": str, "expires": 600, "delay": 0}, 1),
     (LARGE_BATCH - 1, {}, LARGE_BATCH - 1),
     (LARGE_BATCH, {"delay": 600}, LARGE_BATCH),
     (LARGE_BATCH, {"at": "@4000000000"}, LARGE_BATCH),
     (LARGE_BATCH, {"dedupe": lambda value: "own" if value == 7 else None}, LARGE_BATCH),
-])  # fmt: skip
+]
+
+
+# Rules: PY-8.6
+@pytest.mark.parametrize(("size", "options", "dedupe_ids"), BATCHES)
 def test_large_batch_has_one_dedupe_id(
     path: pathlib.Path, traffic: Traffic, size: int, options: dict[str, Any], dedupe_ids: int
 ) -> None:
