@@ -121,6 +121,37 @@ assert box._core.child is child
     assert len(interrupted) > 5 and interrupted == [[step, "x" * size] for step in steps[-len(interrupted) :]]
 
 
+# Rules: PY-3.3
+def test_ctrl_c_at_each_step_of_a_publish(path: pathlib.Path, command: Command) -> None:
+    """It leaves no lock held, so the same child answers the next call."""
+    code = """
+def handler():
+    raise KeyboardInterrupt
+def step_outside_generators(frame, event, _):
+    # An exception from this function would skip a generator's own handlers, unlike that of a real signal.
+    if event != 'c_call' and not frame.f_code.co_flags & inspect.CO_GENERATOR: step()
+import inspect
+box.publish('q', 0)
+child = box._core.child
+while left <= 0:
+    left = at = at + 1
+    try:
+        sys.setprofile(step_outside_generators)
+        box.publish('q', -at)
+        sys.setprofile(None)
+    except KeyboardInterrupt: pass
+    box.publish('q', at)
+    assert box._core.child is child and not box._core.here.calling
+"""
+    done = python(STEP + code, path)
+    assert (done.stderr, done.returncode) == ("", 0)
+
+    stored = payloads(command)
+    completed = [value for value in stored if value >= 0]
+    assert len(completed) > 50 and completed == list(range(len(completed)))
+    assert len(set(stored)) == len(stored)
+
+
 # Rules: PY-3.5
 def test_signal_handler_publishes_while_a_box_looks_for_inherited_children(path: pathlib.Path) -> None:
     code = """

@@ -11,10 +11,10 @@ import subprocess
 import threading
 import weakref
 from collections.abc import Callable
-from concurrent.futures import Future
 from typing import Any
 
 from ._errors import Gone, Invalid, from_answer
+from ._future import Future
 from ._here import can_wait
 from ._launch import Launch
 from ._notes import pass_on
@@ -57,7 +57,6 @@ class Child(Owned):
         self.noted: Callable[[str], None] = pass_on  # called with each line of standard error
         self.closed = False
         self.exited: Future[None] = Future()
-        self.exited.set_running_or_notify_cancel()
         self.lock = threading.Lock()
         self.calls: dict[int, Future[Any]] = {}
         self.last = 0
@@ -95,7 +94,6 @@ class Child(Owned):
         It fails with Gone if the child ends before it answers.
         """
         line = _request(method, params)
-        future.set_running_or_notify_cancel()  # from now on an impatient caller cannot cancel it
         with self.lock:
             if self.ended:
                 future.set_exception(Gone(self._why(), False))

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from concurrent.futures import Future
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from ._child import Child
 from ._errors import Error, Gone, Invalid
+from ._future import Future
 from ._handlers import Delivery, Job, Tasks, Threads
 from ._notes import attempt_in, log, pass_on
 from ._outcomes import is_failure, result_of
@@ -110,7 +110,6 @@ class Connection:
             number = row["job"]
             job = Job(_delivery(row), lambda error: self._finish(number, error))
             finished: Future[None] = Future()
-            finished.set_running_or_notify_cancel()
             self.jobs[number] = job, finished
             self.handlers.start(job)
         elif method == "abort" and (found := self.jobs.get(row["job"])):

@@ -15,19 +15,19 @@ class Here:
     """
 
     def __init__(self) -> None:
-        self._callers: set[tuple[int, int]] = set()
+        self.callers: set[tuple[int, int]] = set()  # the threads that wait in a call
 
     @property
     def calling(self) -> bool:
         """Whether this thread waits in a call, so that only a signal handler can make another one."""
-        return _thread_id() in self._callers
+        return thread_id() in self.callers
 
     @calling.setter
     def calling(self, calling: bool) -> None:
         if calling:
-            self._callers.add(_thread_id())
+            self.callers.add(thread_id())
         else:
-            self._callers.discard(_thread_id())
+            self.callers.discard(thread_id())
 
 
 def can_wait() -> bool:
@@ -36,5 +36,6 @@ def can_wait() -> bool:
     return hub is None or not isinstance(hub.getcurrent(), hub.Hub)
 
 
-def _thread_id() -> tuple[int, int]:
+def thread_id() -> tuple[int, int]:
+    """Identify this thread."""
     return os.getpid(), threading.get_ident()  # a fork reuses the ids of its parent's threads

@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Callable
-from concurrent.futures import Future
 
+from ._here import thread_id
 from ._steps import Core, Steps, T
-
-# Python runs a signal's handler only while the main thread is awake. A signal that comes just before a wait, or that
-# reaches another thread, does not wake it. So the main thread waits for at most this many seconds at a time.
-_SIGNAL_DELAY = 1.0
 
 
 def _run(core: Core, call: Callable[[Core], Steps[T]]) -> T:
     """Take the steps of a call, and wait in this thread."""
-    if core.here.calling:
+    callers, this_thread = core.here.callers, thread_id()
+    if this_thread in callers:
         return _wait(call(core.interrupting()))
     try:
-        core.here.calling = True
+        callers.add(this_thread)
         return _wait(call(core))
     finally:
-        core.here.calling = False
+        callers.discard(this_thread)  # Ctrl-C could interrupt a function in Python before it has done this
 
 
 def _wait(steps: Steps[T]) -> T:
@@ -29,7 +25,7 @@ def _wait(steps: Steps[T]) -> T:
         future = next(steps)
         while True:
             try:
-                answer = _result(future)
+                answer = future.wait()
             except BaseException as error:
                 future = steps.throw(error)
             else:
@@ -37,18 +33,6 @@ def _wait(steps: Steps[T]) -> T:
     except StopIteration as end:
         done: T = end.value
         return done
-
-
-def _result(future: Future[T]) -> T:
-    """Wait for a result, and miss no signal meanwhile."""
-    if threading.current_thread() is threading.main_thread():
-        # The timeout of Future.result would not do: its TimeoutError looks like one that a signal's handler raises.
-        pending = threading.Lock()
-        pending.acquire()
-        future.add_done_callback(lambda _: pending.release())
-        while not future.done():
-            pending.acquire(timeout=_SIGNAL_DELAY)
-    return future.result()
 
 
 async def _await(steps: Steps[T]) -> T:

@@ -15,13 +15,13 @@ import sysconfig
 import time
 import weakref
 from collections.abc import Callable, Generator, Iterable
-from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, TypeVar
 
 from ._child import Child, Single, forget_inherited, starting
 from ._errors import Error, Gone, Invalid
+from ._future import Future
 from ._handlers import DeadLetter
 from ._here import Here
 from ._launch import Launch
