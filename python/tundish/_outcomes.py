@@ -19,7 +19,8 @@ def result_of(error: BaseException | None) -> dict[str, Any]:
     delays = [leaf._seconds for leaf in leaves if isinstance(leaf, RetryAfter)]
     if len(delays) == len(leaves):
         causes = [leaf.__cause__ for leaf in leaves if leaf.__cause__ is not None]  # from "raise ... from error"
-        return {"retry_after": f"{max(delays)}s", "error": _reason(causes)}
+        postponement = {"retry_after": f"{max(delays)}s"}
+        return postponement | {"error": _reason(causes)} if causes else postponement
     return {"error": _reason(leaves), "park": all(isinstance(leaf, Park) for leaf in leaves)}
 
 

@@ -157,9 +157,9 @@ class Core:
     def give_up(self, child: Child | Single, future: Future[Any], params: dict[str, Any]) -> None:
         """Keep what a pull still brings for the next one: it counts as delivered."""
 
-        def keep(done: Future[Any]) -> None:
-            if done.exception() is None:
-                self.keep(params, done.result())
+        def keep(_: object) -> None:
+            if future.exception() is None:
+                self.keep(params, future.result())
 
         future.add_done_callback(keep)
         child.cancel(future)

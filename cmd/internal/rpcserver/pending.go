@@ -73,7 +73,8 @@ func (s *server) flushPending(ctx context.Context) {
 		switch {
 		case err == nil:
 			notes := s.deps.Service.PublishNotes(ctx, pending.messages[i], done[i])
-			s.respond(ctx, request, handlers.PublishOutput{done[i].ID, done[i].Scheduled, done[i].Duplicate, notes}, nil)
+			result := handlers.PublishOutput{ID: done[i].ID, Scheduled: done[i].Scheduled, Duplicate: done[i].Duplicate, Notes: notes}
+			s.respond(ctx, request, result, nil)
 		case slices.Contains([]domain.Code{domain.Invalid, domain.Payload, domain.Full}, domain.CodeOf(err)):
 			s.runMethod(ctx, request) // retry it alone, since another call may have caused the error
 		default:
