@@ -26,15 +26,20 @@ func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused f
 // Unwrap returns the cause.
 func (e *PointlessError) Unwrap() error { return e.Err }
 
-// RetryAfterError asks the worker to try again after a pause, without using up an attempt.
+// PostponeError asks the worker to try again after a pause, without using up an attempt.
+type PostponeError struct{ After time.Duration }
+
+func (e *PostponeError) Error() string {
+	return fmt.Sprintf("retry after %.0f s", max(1, math.Ceil(e.After.Seconds())))
+}
+
+// RetryAfterError is a PostponeError that also reports that nothing was sent.
 type RetryAfterError struct {
 	Err   error
 	After time.Duration
 }
 
-func (e *RetryAfterError) Error() string {
-	return messageOr(e.Err, fmt.Sprintf("retry after %.0f s", max(1, math.Ceil(e.After.Seconds()))))
-}
+func (e *RetryAfterError) Error() string { return messageOr(e.Err, "the receiver asked for time") }
 
 // Unwrap returns the cause.
 func (e *RetryAfterError) Unwrap() error { return e.Err }
@@ -50,7 +55,7 @@ func messageOr(err error, otherwise string) string {
 type Marks struct {
 	GivesUp   bool
 	Postpones bool
-	Pause     time.Duration // of a RetryAfterError, even if another mark has precedence
+	Pause     time.Duration // the one that was asked for, even if giving up has precedence
 }
 
 // MarksOf finds the marks of an error, however they are wrapped or joined. Giving up has precedence.
@@ -60,6 +65,8 @@ func MarksOf(err error) Marks {
 	marks := Marks{GivesUp: isParked || isPointless}
 	if retry, ok := errors.AsType[*RetryAfterError](err); ok {
 		marks.Postpones, marks.Pause = !marks.GivesUp, retry.After
+	} else if postpone, ok := errors.AsType[*PostponeError](err); ok {
+		marks.Postpones, marks.Pause = !marks.GivesUp, postpone.After
 	}
 	return marks
 }

@@ -23,11 +23,12 @@
 //
 //   - [Ambiguous]: the prompt may have arrived
 //   - [Transient]: nothing was sent, because the receiver is not available
-//   - [RetryAfter]: send the prompt again after a pause
-//   - [Park]: give it up at once, because no further attempt can succeed
+//   - [RetryAfter]: the same, and the receiver asks for a pause
+//   - [Park]: give the prompt up at once, because no further attempt can succeed
 //
-// RetryAfter and Park are the same marks as those of package tundish. After a timeout or a
-// broken connection they leave the outcome unknown, so they never cause a second copy.
+// RetryAfter and Park of package tundish work here too. Those two, and the Park of this package,
+// do not say whether the prompt has arrived. So after a timeout or a broken connection, the
+// outcome stays unknown.
 //
 // An unmarked error means that the prompt did not arrive. It is then sent again, by
 // default up to five times in all.

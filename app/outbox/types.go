@@ -116,11 +116,10 @@ func Transient(err error) error { return outbox.Transient(err) }
 // deciding about an earlier attempt.
 func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(err) }
 
-// RetryAfter marks err, which may be nil, to ask for a pause before the next send. The pause is capped at one hour,
-// and counts toward MaxTransientFailures instead of MaxAttempts. If err is a timeout or a broken connection, or the
-// deliverer's context has ended, the entry is verified first, unless err is also marked with [Transient].
+// RetryAfter marks err, which may be nil, to say that nothing was sent, and that the receiver has asked for a pause.
+// The pause is capped at one hour, and counts toward MaxTransientFailures instead of MaxAttempts.
 //
-// It is the same mark as RetryAfter of package tundish, so a job's handler can return it too.
+// A job's handler can return it too, in place of RetryAfter of package tundish.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
 // Park marks err, which may be nil, to give an entry up at once. The entry goes to [StatusError], where it waits for

@@ -124,11 +124,11 @@ func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	return Definitive, 0
 }
 
-// TellsOfArrival reports whether a deliverer's result says what has become of the send. Park and RetryAfter only say
-// what to do next, so they cannot vouch for a send that was interrupted (OUT-15.18).
+// TellsOfArrival reports whether a deliverer's result says what has become of the send. A ParkError or a
+// PostponeError only says what to do next, so it cannot vouch for a send that was interrupted (OUT-15.18).
 func TellsOfArrival(err error) bool {
 	return err == nil || has[*AmbiguousError](err) || has[*PriorAttemptPendingError](err) ||
-		has[*TransientDeliveryError](err) || has[*PointlessError](err)
+		has[*TransientDeliveryError](err) || has[*PointlessError](err) || has[*RetryAfterError](err)
 }
 
 func has[Mark error](err error) bool {
