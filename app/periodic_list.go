@@ -10,21 +10,21 @@ import (
 	"github.com/tundish-go/tundish/domain/periodic"
 )
 
-// PeriodicJob describes a schedule of [Inbox.PublishEvery]. Its times are Unix seconds.
+// PeriodicJob is a row of [Internal.ListPeriodic], and describes a schedule of [Inbox.PublishEvery]. Its times are Unix seconds.
 type PeriodicJob struct {
-	Queue string `json:"queue"`
-	Key   string `json:"key"`
-	At    int64  `json:"at"` // when the next run is due
+	Queue string
+	Key   string
+	At    int64 // when the next run is due
 	// IsExpected is false if that run is more than a minute late, or if no program has confirmed the schedule for two
 	// hours. The run then comes only once a program calls PublishEvery again.
-	IsExpected  bool  `json:"expected"`
-	PublishedAt int64 `json:"published_at,omitempty"` // when the last run was published; 0 if none was
-	SeenAt      int64 `json:"seen_at"`                // when a program last confirmed the schedule, as a running call does every hour
+	IsExpected  bool
+	PublishedAt int64 // when the last run was published; 0 if none was
+	SeenAt      int64 // when a program last confirmed the schedule, as a running call does every hour
 }
 
 // ListPeriodic returns the periodic jobs of a queue, or of all queues if it is empty, the next one first. It leaves
 // out schedules that have ended, and those that no program has confirmed for 30 days (LIB-12.10).
-func (in *Inbox) ListPeriodic(ctx context.Context, queue string) ([]PeriodicJob, error) {
+func (in *Internal) ListPeriodic(ctx context.Context, queue string) ([]PeriodicJob, error) {
 	var listed []PeriodicJob
 	err := in.store.View(ctx, func(r txn.Reader) error {
 		states, err := r.States(periodic.StatePrefix)

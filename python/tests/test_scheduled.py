@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import json
-import os
 import pathlib
-import subprocess
 from datetime import datetime, timedelta, timezone
 
 import pytest
@@ -48,33 +45,5 @@ def test_tasks_list_and_cancel_too(path: pathlib.Path) -> None:
             assert len(waiting) == 30
             await box.unschedule(waiting[0].number)
             assert await box.list_scheduled() == waiting[1:]
-
-    asyncio.run(main())
-
-
-# Rules: PY-7.7
-def test_periodic_jobs_are_listed_apart(path: pathlib.Path) -> None:
-    now = datetime.now(timezone.utc).replace(microsecond=0)
-    seconds, day = int(now.timestamp()), timedelta(days=1)
-    lines = [
-        {"type": "header", "format": "tundish-export", "version": 4},
-        {"type": "periodic", "queue": "q", "key": "nightly", "due": seconds + 86400, "seen_at": seconds},
-        {"type": "periodic", "queue": "r", "key": "missed", "due": seconds - 86400, "seen_at": seconds,
-         "published_at": seconds - 2 * 86400},
-        {"type": "end", "lines": 3},
-    ]  # fmt: skip
-    export = "\n".join(map(json.dumps, lines))
-    subprocess.run([os.environ["TUNDISH_PROGRAM"], "--db", path, "import"], input=export, text=True, check=True)
-
-    nightly = tundish.PeriodicJob(queue="q", key="nightly", at=now + day, expected=True, last_run=None)
-    missed = tundish.PeriodicJob(queue="r", key="missed", at=now - day, expected=False, last_run=now - 2 * day)
-    with tundish.open(path) as box:
-        assert box.list_periodic() == [missed, nightly]
-        assert box.list_periodic("other") == []
-        assert box.list_scheduled() == []
-
-    async def main() -> None:
-        async with tundish.open_async(path) as box:
-            assert await box.list_periodic("q") == [nightly]
 
     asyncio.run(main())

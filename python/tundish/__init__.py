@@ -25,19 +25,19 @@ from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Failure, Job
 from ._lookup import Fate
 from ._mail import AsyncMail, Mail
-from ._scheduled import PeriodicJob, Scheduled
+from ._scheduled import Scheduled
 from ._steps import Item
 from ._values import OMITTED, Database, Duration
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Failure", "Fate", "Invalid", "Item", "Job",
-    "Leased", "Mail", "NotFound", "Park", "PeriodicJob", "RetryAfter", "Scheduled", "TooLate", "open", "open_async",
+    "Leased", "Mail", "NotFound", "Park", "RetryAfter", "Scheduled", "TooLate", "open", "open_async",
     "publish",
 ]  # fmt: skip
 
 for _public in (
     AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Failure, Fate, Invalid, Item, Job, Leased, Mail, NotFound,
-    Park, PeriodicJob, RetryAfter, Scheduled, TooLate,
+    Park, RetryAfter, Scheduled, TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

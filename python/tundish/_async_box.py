@@ -13,7 +13,7 @@ from ._job import Job, cancel_jobs, find_job
 from ._lookup import Fate, lookup
 from ._mail import AsyncMail, _fields
 from ._run import _await
-from ._scheduled import PeriodicJob, Scheduled, list_periodic, list_scheduled, unschedule
+from ._scheduled import Scheduled, list_scheduled, unschedule
 from ._steps import Core, Item, T
 from ._values import OMITTED, Database, Duration, HasID, Path, id_of, one_database
 
@@ -130,10 +130,6 @@ class AsyncBox(AdvisesOnMethods):
     async def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
         """Like Box.list_scheduled."""
         return await _await(list_scheduled(self._core, queue, limit))
-
-    async def list_periodic(self, queue: str | None = None) -> list[PeriodicJob]:
-        """Like Box.list_periodic."""
-        return await _await(list_periodic(self._core, queue))
 
     async def unschedule(self, number: int | Item | Scheduled) -> None:
         """Like Box.unschedule."""

@@ -38,7 +38,6 @@ func (s *server) methodTable() map[string]method {
 		"set_paused":   typedMethod(s.setPaused),
 
 		"list_scheduled": typedMethod(s.listScheduled),
-		"list_periodic":  typedMethod(s.listPeriodic),
 		"unschedule":     typedMethod(s.Unschedule),
 		"lookup":         typedMethod(s.lookup),
 	}

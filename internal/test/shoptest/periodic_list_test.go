@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/tundishtest"
 )
 
 // listedSince describes the periodic jobs of a queue, with the time from start to each next run.
 func listedSince(box *tundish.Inbox, queue string, start time.Time) string {
 	var jobs []string
-	for _, job := range must(box.ListPeriodic(context.Background(), queue)) {
+	for _, job := range must(app.InternalOf(box.Inbox).ListPeriodic(context.Background(), queue)) {
 		text := fmt.Sprintf("%s/%s at %s", job.Queue, job.Key, time.Unix(job.At, 0).Sub(start))
 		if !job.IsExpected {
 			text += " (not expected)"
@@ -91,7 +92,7 @@ func TestConfirmationIsRepeatedAfterAnOutage(t *testing.T) {
 		must(s.db.Exec("ROLLBACK"))
 
 		time.Sleep(2 * time.Minute)
-		seen := time.Unix(must(s.ListPeriodic(t.Context(), ""))[0].SeenAt, 0)
+		seen := time.Unix(must(app.InternalOf(s.Inbox.Inbox).ListPeriodic(t.Context(), ""))[0].SeenAt, 0)
 		if seen.Sub(start) < time.Hour {
 			t.Errorf("it was last confirmed after %s", seen.Sub(start))
 		}

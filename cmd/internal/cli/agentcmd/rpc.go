@@ -21,7 +21,7 @@ on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
 consume, finish, job, cancel, dead_letters, unpark, set_paused, list_scheduled,
-list_periodic, unschedule, lookup, agents and version.
+unschedule, lookup, agents and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
@@ -52,9 +52,6 @@ finish also takes "park": true, or a duration as "retry_after". dead_letters tak
 "id", or "queue" and "key", and returns the item with its "states". cancel takes "queue"
 and "key", deletes the jobs that have yet to run, and returns "cancelled" and "too_late".
 set_paused takes "subscription" and "paused", and acts like tundish pause --subscription.
-
-list_periodic returns the periodic jobs of Go programs, for one "queue" or for all. "at"
-is when the next run is due, and "expected" is false if no program seems to serve the job.
 
 WHO is the subscriber or sender of calls without "as". Without --as, that is
 TUNDISH_AS, the session of the agent that runs the program, or else your login name.
