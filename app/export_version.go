@@ -7,46 +7,38 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// chooseVersion returns the lowest version that is still written and can hold the export, so that earlier releases
-// can import as many exports as possible (CARE-7.6).
-func (e *exporter) chooseVersion(r txn.Reader) (int, error) {
+// chooseVersion picks the lowest version that is still written and can hold the export, so that earlier releases
+// can import as many exports as possible (CARE-7.6). It reads all failures, even once it knows the version, so that
+// damage to them shows before the first line is written (CARE-7.10).
+func (e *exporter) chooseVersion(r txn.Reader) error {
+	e.version = pausesVersion
 	if len(e.periodic) > 0 || len(e.unfilteredWorkers) > 0 {
-		return historyVersion, nil
+		e.version = historyVersion
 	}
-
-	found, err := e.findHistory(r)
-	if err != nil {
-		return 0, err
-	}
-	if found {
-		return historyVersion, nil
-	}
-	return pausesVersion, nil
-}
-
-// findHistory is hasHistory for all exported items. It stops at the first batch that has one.
-func (e *exporter) findHistory(r txn.Reader) (found bool, _ error) {
-	if len(e.subscriptions) == 0 {
-		return false, nil
+	if len(e.subscriptions) == 0 || e.damaged.histories {
+		return nil
 	}
 
 	var pending []int64
-	err := e.scanItems(r, func(item inbox.Item) (_ bool, err error) {
+	flush := func() error {
+		found, err := e.hasHistory(r, pending)
+		if found {
+			e.version = historyVersion
+		}
+		pending = pending[:0]
+		return err
+	}
+	err := e.scanItems(r, func(item inbox.Item) (bool, error) {
 		pending = append(pending, item.ID)
 		if len(pending) < exportItems {
 			return true, nil
 		}
-		found, err = e.hasHistory(r, pending)
-		pending = pending[:0]
-		return !found, err
+		return true, flush()
 	})
-	if err != nil {
-		return false, err
+	if err != nil || len(pending) == 0 {
+		return err
 	}
-	if len(pending) == 0 {
-		return found, nil
-	}
-	return e.hasHistory(r, pending)
+	return flush()
 }
 
 // hasHistory reports whether one of the items has a failure that only historyVersion can hold. Earlier versions have

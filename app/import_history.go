@@ -10,7 +10,12 @@ import (
 // parseFailures validates the failures of an item, and returns them with all their details.
 func (p *exportParser) parseFailures(line itemLine) ([]failureLine, error) {
 	if p.version >= historyVersion {
-		return line.Failures, p.checkHistories(line.Failures)
+		for _, f := range line.Failures {
+			if _, isKnown := p.subscribers[f.Subscription]; !isKnown {
+				return nil, malformed("a failure belongs to the unknown subscription %q", domain.Shorten(f.Subscription))
+			}
+		}
+		return line.Failures, checkHistories(line.Failures)
 	}
 
 	var failures []failureLine
@@ -34,10 +39,10 @@ func (p *exportParser) parseFailures(line itemLine) ([]failureLine, error) {
 }
 
 // checkHistories validates the failures of one item in all its subscriptions (CARE-8.4).
-func (p *exportParser) checkHistories(failures []failureLine) error {
+func checkHistories(failures []failureLine) error {
 	last := map[string]failureLine{} // by subscription
 	for _, f := range failures {
-		if err := p.checkFailure(f); err != nil {
+		if err := checkFailure(f); err != nil {
 			return err
 		}
 		if before, hasEarlier := last[f.Subscription]; hasEarlier {
@@ -50,12 +55,9 @@ func (p *exportParser) checkHistories(failures []failureLine) error {
 	return nil
 }
 
-func (p *exportParser) checkFailure(f failureLine) error {
+func checkFailure(f failureLine) error {
 	kinds := []inbox.FailureKind{inbox.FailedWithError, inbox.Postponed, inbox.LeaseLost}
-	_, isKnown := p.subscribers[f.Subscription]
 	switch {
-	case !isKnown:
-		return malformed("a failure belongs to the unknown subscription %q", domain.Shorten(f.Subscription))
 	case !slices.Contains(kinds, f.Kind):
 		return malformed("a failure has the kind %q, which is not one of %q", domain.Shorten(string(f.Kind)), kinds)
 	case f.Number < 1 || !inRange(f.Number):
