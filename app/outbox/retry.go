@@ -33,11 +33,14 @@ func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) 
 }
 
 // RetryWith is Retry with options.
-func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id string, o RetryOptions) (result RetryResult, err error) {
-	lane := outbox.Lane{Workspace: workspaceID, Session: sessionID}
-	policy := s.policyFor(s.routeOrDefault(workspaceID))
+func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id string, o RetryOptions) (RetryResult, error) {
+	return s.retry(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID}, id, o, findEntry)
+}
+
+func (s *Service) retry(ctx context.Context, lane outbox.Lane, id string, o RetryOptions, find entryFinder) (result RetryResult, err error) {
+	policy := s.policyFor(s.routeOrDefault(lane.Workspace))
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
-		entry, ok, busy, err := findEntry(w, id)
+		entry, ok, busy, err := find(w, id)
 		switch {
 		case err != nil:
 			return err
@@ -73,10 +76,13 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 
 // Dismiss deletes an entry, even an unreadable one, unless it is being sent or verified. Its client
 // message id still counts as used (OUT-8).
-func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string) (result DismissResult, err error) {
-	lane := outbox.Lane{Workspace: workspaceID, Session: sessionID}
+func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string) (DismissResult, error) {
+	return s.dismiss(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID}, id, findEntry)
+}
+
+func (s *Service) dismiss(ctx context.Context, lane outbox.Lane, id string, find entryFinder) (result DismissResult, err error) {
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
-		entry, ok, busy, err := findEntry(w, id)
+		entry, ok, busy, err := find(w, id)
 		switch {
 		case err != nil:
 			return err

@@ -88,6 +88,9 @@ type Delivery struct {
 
 	RetryingSince int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
 	Postponed     string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
+
+	Round    int64 `json:"-"` // from 1; it grows when the job starts afresh after a failure
+	Failures int64 `json:"-"` // in all rounds; consecutive postponements count once
 }
 
 // NeedsFilter reports whether the state depends on the filter, which decides nothing about an item that
@@ -202,6 +205,7 @@ func (f Facts) Delivery() Delivery {
 		}
 		f.addFailures(&d)
 	}
+	d.Round, d.Failures = f.progress()
 	d.IsJob = GrantsLeases(f.Subscription.Rules)
 
 	switch d.State {
@@ -224,6 +228,18 @@ func (f Facts) Delivery() Delivery {
 	}
 	d.Explanation = f.explain(d)
 	return d
+}
+
+// progress returns the job's current round, and how many failures its history has had.
+func (f Facts) progress() (round, failures int64) {
+	if len(f.History) == 0 {
+		return 1, 0
+	}
+	last := f.History[len(f.History)-1]
+	if last.RoundEnded {
+		return last.Round + 1, last.Number
+	}
+	return last.Round, last.Number
 }
 
 // addFailures adds what the current round of a job with a lease says about it (ACK-4.6, ACK-4.7).

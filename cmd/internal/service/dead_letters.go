@@ -95,14 +95,25 @@ type Unparked struct {
 
 // Unpark unparks the items of a request, or else, if all is set, those of UnparkAll. The result for an item has a note if
 // it has expired. With all, it can return results together with an error.
-func Unpark(ctx context.Context, in *app.Internal, request app.Unpark, all bool) (results []Unparked, err error) {
+func Unpark(ctx context.Context, in *app.Internal, request app.Unpark, all bool) (_ []Unparked, err error) {
 	var done []int64
 	if all {
 		done, err = UnparkAll(ctx, in, request.Subscription)
 	} else {
 		done, err = in.Unpark(ctx, request)
 	}
+	return withUnparkNotes(ctx, in, done), err
+}
 
+// UnparkSeen is Unpark for a dead letter that a user has seen.
+func UnparkSeen(ctx context.Context, in *app.Internal, job app.SeenJob) (Unparked, error) {
+	if err := in.UnparkSeen(ctx, job); err != nil {
+		return Unparked{}, err
+	}
+	return withUnparkNotes(ctx, in, []int64{job.Item})[0], nil
+}
+
+func withUnparkNotes(ctx context.Context, in *app.Internal, done []int64) (results []Unparked) {
 	expiring := expiringRetries(ctx, in, done)
 	isUnparked := func(lease inbox.Lease) bool { return lease.Attempts == 0 } // and not the retry of another subscription
 	for _, item := range done {
@@ -112,7 +123,7 @@ func Unpark(ctx context.Context, in *app.Internal, request app.Unpark, all bool)
 		}
 		results = append(results, result)
 	}
-	return results, err
+	return results
 }
 
 // unparkBatch is the number of items in one transaction. It is small, so that other writers do not

@@ -1,0 +1,84 @@
+// Package confirm decides whether a job or a prompt is still what a user saw when they chose an action for it
+// (WEB-3.9). A front end keeps the [Version] of what it shows, and the transaction that acts calls [Version.Check].
+package confirm
+
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/outbox"
+)
+
+// Version identifies the progress of a job or a prompt. It is never empty, and can only be compared for equality.
+type Version string
+
+// ErrChanged reports that an action was refused, because its target no longer has the version that the user saw.
+var ErrChanged error = &domain.Error{
+	Code: domain.Claimed, Text: "nothing was done, because the job or prompt has changed since it was shown", Remedy: "look at it again",
+}
+
+// Check returns [ErrChanged] unless the target's present version is the one that the user saw.
+func (seen Version) Check(present Version) error {
+	if seen != present {
+		return ErrChanged
+	}
+	return nil
+}
+
+// progress is how far a prompt has got, or a job in one subscription. It leaves out what changes without any
+// consequence for a decision, such as the end of a lease or the result of an inconclusive check.
+type progress struct {
+	subject    string
+	state      string
+	isRetrying bool   // it waits for another attempt, which it gets without the user
+	round      int64  // it grows when the subject starts afresh, as a retried dead letter does
+	attempt    string // identifies the latest attempt of the round
+}
+
+// versionOf returns the version of a target with one or more parts. Further attempts do not change the version of
+// something that is retrying, because otherwise the user might never be quick enough to stop it.
+func versionOf(parts ...progress) Version {
+	hash := sha256.New()
+	for _, part := range parts {
+		if part.isRetrying {
+			part.attempt = ""
+		}
+		_, _ = fmt.Fprintf(hash, "%q %q %t %d %q\n", part.subject, part.state, part.isRetrying, part.round, part.attempt) // a hash never fails
+	}
+	return Version(fmt.Sprintf("%x", hash.Sum(nil)[:8]))
+}
+
+// OfJob returns the version of a job in the subscriptions that an action affects. Their order matters.
+func OfJob(deliveries ...jobs.Delivery) Version {
+	parts := make([]progress, len(deliveries))
+	for i, d := range deliveries {
+		parts[i] = progress{
+			subject:    d.Subscription,
+			state:      string(d.State),
+			isRetrying: d.State == jobs.Retrying,
+			round:      d.Round,
+			attempt:    fmt.Sprintf("%d by %s after %d failures", d.Attempts, d.Owner, d.Failures), // a postponed attempt keeps its number
+		}
+	}
+	return versionOf(parts...)
+}
+
+// OfPrompt returns the version of a prompt. Pausing its workspace does not change it.
+func OfPrompt(e outbox.Entry) Version {
+	state := e.Stage()
+	if e.Unknown {
+		state += " in doubt"
+	}
+	hasFailed := e.Attempts > 0 || e.TransientFails > 0
+	sendsBeforeLastRetry := e.FailedNo - e.Attempts
+
+	return versionOf(progress{
+		subject:    e.ID,
+		state:      state,
+		isRetrying: state == outbox.StatusPending && hasFailed,
+		round:      int64(sendsBeforeLastRetry),
+		attempt:    fmt.Sprintf("%d at %d", e.AttemptNo, e.LastAttemptAt.UnixMilli()),
+	})
+}
