@@ -51,7 +51,7 @@ func newForm(action string, fields url.Values) form {
 	}
 
 	request := maps.Clone(fields)
-	for _, circumstance := range []string{"back", "open", "seen", "instead"} {
+	for _, circumstance := range []string{"back", "open", "seen", "version", "instead"} {
 		request.Del(circumstance)
 	}
 	f := form{Values: fields, id: fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(request.Encode())))}
@@ -136,11 +136,10 @@ func localURL(back string) *url.URL {
 	return &url.URL{Path: u.Path, RawQuery: u.RawQuery}
 }
 
-// outcome is what a form has led to: either a notice or a question. That of a draft is the text that was sent.
+// outcome is what a form has led to: either a notice or a question.
 type outcome struct {
 	notice   notice
 	question *question
-	sentText string
 }
 
 // maxOutcomes is how many forms the server remembers. For messages, the database's deduplication also
@@ -150,7 +149,7 @@ const maxOutcomes = 1000
 // outcomes remembers the outcomes of the latest forms. It is safe for concurrent use.
 type outcomes struct {
 	mu     sync.Mutex
-	byForm map[string]outcome // by the id of the form or draft
+	byForm map[string]outcome // by the id of the form
 	order  []string           // the keys of byForm, the oldest first
 }
 

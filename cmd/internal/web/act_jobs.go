@@ -2,13 +2,14 @@ package web
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
-	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/confirm"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -39,19 +40,39 @@ func (s *server) readJob(ctx context.Context, f form) (job, error) {
 	return job{view.Item, deliveries[i]}, nil
 }
 
-// readRunningJob is readJob for a form that acts in the place of the job's holder.
-func (s *server) readRunningJob(ctx context.Context, f form) (job, error) {
-	j, err := s.readJob(ctx, f)
-	if err != nil {
-		return job{}, err
-	}
-	if j.State != jobs.Running || j.Owner != f.Get("as") {
-		return job{}, &domain.Error{
-			Code: domain.Claimed, Text: fmt.Sprintf("nothing was changed, because %s no longer runs job %d, whose state is now “%s”", domain.Shorten(f.Get("as")), f.item, j.State.Word()),
-			Remedy: "look at the job again",
+// actOnJob is [form.actOnSeen] for the job that a form names. Both functions get a recent reading of that job.
+func (s *server) actOnJob(
+	ctx context.Context, f form, act func(app.SeenJob, job) (notice, error), newQuestion func(job) (question, error),
+) (notice, error) {
+	return f.actOnSeen(func(seen confirm.Version) (notice, error) {
+		j, err := s.readJob(ctx, f)
+		if err != nil {
+			return notice{}, err
 		}
+		return act(app.SeenJob{Item: j.item.ID, Subscription: j.Subscription, Version: seen}, j)
+	}, func() (question, error) {
+		j, err := s.readJob(ctx, f)
+		if err != nil {
+			return question{}, err
+		}
+		return newQuestion(j)
+	})
+}
+
+// newQuestion returns a question about the job, below its present state.
+func (j job) newQuestion(fate, yes string, warnings ...string) question {
+	return question{
+		Present: service.DescribeJob(j.Delivery), version: confirm.OfJob(j.Delivery), Text: nameJob(j.item) + " " + fate + ".", Warnings: warnings, Yes: yes,
 	}
-	return j, nil
+}
+
+// newStateError refuses an action that does not fit the job's present state. reason ends with the job.
+func (j job) newStateError(reason string) error {
+	text := fmt.Sprintf("nothing was changed, because %s, whose state is now “%s”", reason, j.State.Word())
+	if j.Error != "" {
+		text += fmt.Sprintf(" (last error: %s)", humanize.Ending(j.Error, errorBytes))
+	}
+	return &domain.Error{Code: domain.Claimed, Text: text, Remedy: "look at the job again"}
 }
 
 // nameJob returns the subject of a sentence about a job.
@@ -63,89 +84,95 @@ func nameItem(noun string, item inbox.Item) string {
 }
 
 // stopQuestion returns the question before a running job is taken from its holder (WEB-3.11).
-func (j job) stopQuestion(fate, yes string) question {
-	return question{
-		Text: nameJob(j.item) + " " + fate + ".", Yes: yes, state: toString(j.Attempts),
-		Warnings: []string{j.Owner + " is running it now. That work is stopped, which may take a while, and its changes are not undone."},
+func (j job) stopQuestion(f form, fate, yes string) (question, error) {
+	if j.State != jobs.Running {
+		return question{}, j.newStateError(fmt.Sprintf("%s no longer runs job %d", domain.Shorten(f.Get("as")), j.item.ID))
 	}
+	f.Set("as", j.Owner)
+	return j.newQuestion(fate, yes, j.Owner+" is running it now. That work is stopped, which may take a while, and its changes are not undone."), nil
 }
 
 func (s *server) ackJob(ctx context.Context, f form) (notice, error) {
-	j, err := s.readRunningJob(ctx, f)
-	if err != nil {
-		return notice{}, err
+	act := func(seen app.SeenJob, j job) (notice, error) {
+		if err := s.Inbox.AckSeen(ctx, seen, "marked as done by "+s.Person+" on the web page"); err != nil {
+			return notice{}, err
+		}
+		return noticef("%s is marked as done.", nameJob(j.item)), nil
 	}
-	if err := f.require(j.stopQuestion("will count as done, finished or not", "Mark it as done")); err != nil {
-		return notice{}, err
-	}
-
-	request := app.AckMany{Items: []int64{f.item}, Subscriber: j.Owner, Subscription: j.Subscription, Note: "marked as done by " + s.Person + " on the web page"}
-	acked, err := service.Ack(ctx, s.Inbox, session.Caller{}, request)
-	if err != nil {
-		return notice{}, err
-	}
-	return noticef("%s is marked as done.", nameJob(j.item)).with(acked[0].Notes...), nil
+	return s.actOnJob(ctx, f, act, func(j job) (question, error) {
+		return j.stopQuestion(f, "will count as done, finished or not", "Mark it as done")
+	})
 }
 
 func (s *server) nack(ctx context.Context, f form) (notice, error) {
-	j, err := s.readRunningJob(ctx, f)
-	if err != nil {
-		return notice{}, err
-	}
-	sub, _, err := s.Inbox.Subscription(ctx, j.Subscription)
-	if err != nil {
-		return notice{}, err
-	}
-
-	q := j.stopQuestion("will be given back, which uses up an attempt", "Give it back")
-	if j.Attempts >= sub.Rules.MaxAttempts {
-		q.Warnings = append(q.Warnings, "This is its last attempt, so it becomes a dead letter.")
-	}
-	if err := f.require(q); err != nil {
-		return notice{}, err
+	act := func(seen app.SeenJob, j job) (notice, error) {
+		nacked, err := service.NackSeen(ctx, s.Inbox, seen, "given back by "+s.Person+" on the web page")
+		if err != nil {
+			return notice{}, err
+		}
+		return noticef("%s was given back.", nameJob(j.item)).with(nacked.Notes...), nil
 	}
 
-	nacked, err := service.Nack(ctx, s.Inbox, session.Caller{}, app.Nack{
-		Items: []int64{f.item}, Subscriber: j.Owner, Subscription: j.Subscription, Attempt: j.Attempts, Reason: "given back by " + s.Person + " on the web page",
+	return s.actOnJob(ctx, f, act, func(j job) (question, error) {
+		q, err := j.stopQuestion(f, "will be given back, which uses up an attempt", "Give it back")
+		if err != nil {
+			return question{}, err
+		}
+		sub, _, err := s.Inbox.Subscription(ctx, j.Subscription)
+		if err != nil {
+			return question{}, err
+		}
+		if j.Attempts >= sub.Rules.MaxAttempts {
+			q.Warnings = append(q.Warnings, "This is its last attempt, so it becomes a dead letter.")
+		}
+		return q, nil
 	})
-	if err != nil {
-		return notice{}, err
-	}
-	return noticef("%s was given back.", nameJob(j.item)).with(nacked[0].Notes...), nil
 }
 
 func (s *server) unpark(ctx context.Context, f form) (notice, error) {
-	j, err := s.readJob(ctx, f)
-	if err != nil {
-		return notice{}, err
-	}
-	unparked, err := service.Unpark(ctx, s.Inbox, app.Unpark{Items: []int64{f.item}, Subscription: j.Subscription}, false)
-	if err != nil {
-		return notice{}, err
+	act := func(seen app.SeenJob, j job) (notice, error) {
+		unparked, err := service.UnparkSeen(ctx, s.Inbox, seen)
+		if err != nil {
+			return notice{}, err
+		}
+		if len(unparked.Notes) > 0 {
+			return noticef("%s is no longer a dead letter.", nameJob(j.item)).with(unparked.Notes...), nil
+		}
+		return noticef("%s waits for a worker again.", nameJob(j.item)).with(s.idleNotes(ctx, j.Subscription)...), nil
 	}
 
-	if notes := unparked[0].Notes; len(notes) > 0 {
-		return noticef("%s is no longer a dead letter.", nameJob(j.item)).with(notes...), nil
-	}
-	return noticef("%s waits for a worker again.", nameJob(j.item)).with(s.idleNotes(ctx, j.Subscription)...), nil
+	return s.actOnJob(ctx, f, act, func(j job) (question, error) {
+		if j.State != jobs.Dead {
+			return question{}, j.newStateError(fmt.Sprintf("%s no longer has the dead letter %d", j.Subscription, j.item.ID))
+		}
+		return j.newQuestion("will be delivered again, with all of its attempts", "Deliver it again"), nil
+	})
 }
 
-// cancel removes a job. It always asks first, because a click is easily misplaced (JOB-7.4).
+// cancel removes a job. Its button always leads to a question, because a click is easily misplaced (JOB-7.4).
 func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 	if f.item < 1 {
 		return notice{}, &domain.Error{Code: domain.Invalid, Text: "the form names no job"}
 	}
 
-	// The store calls this under its write lock too, so the job cannot start in between.
-	approve := func(jobs []jobs.Target) error { return f.require(cancelQuestion(jobs[0])) }
-	jobs, err := s.Inbox.CancelJobs(ctx, []int64{f.item}, approve)
-	if err != nil {
-		return notice{}, err
+	act := func(seen confirm.Version) (notice, error) {
+		targets, err := service.CancelSeenJobs(ctx, s.Inbox, map[int64]confirm.Version{f.item: seen})
+		if err != nil {
+			return notice{}, err
+		}
+		if !isKnownJob(targets[0]) {
+			return noticef("%s was deleted.", nameItem("Item", targets[0].Item)), nil
+		}
+		return noticef("%s was cancelled.", nameJob(targets[0].Item)).with(service.CancelNotes(targets[0])...), nil
 	}
-	if !isKnownJob(jobs[0]) {
-		return noticef("%s was deleted.", nameItem("Item", jobs[0].Item)), nil
-	}
-	return noticef("%s was cancelled.", nameJob(jobs[0].Item)).with(service.CancelNotes(jobs[0])...), nil
+
+	return f.actOnSeen(act, func() (question, error) {
+		_, err := service.CancelJobs(ctx, s.Inbox, []int64{f.item}, service.NoConsent)
+		if unconfirmed, mustAsk := errors.AsType[*service.UnconfirmedError](err); mustAsk {
+			return cancelQuestion(unconfirmed.Jobs[0]), nil
+		}
+		return question{}, err
+	})
 }
 
 // isKnownJob reports whether an item that can be cancelled is certainly a job (JOB-7.5).
@@ -159,6 +186,8 @@ func cancelQuestion(target jobs.Target) question {
 	if !isKnownJob(target) {
 		q = question{Text: nameItem("Item", target.Item) + " will be deleted for good.", Yes: "Delete the item"}
 	}
+	q.Present, q.version = service.DescribeJob(target.Deliveries()...), confirm.OfJob(target.Deliveries()...)
+
 	target.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
 	for _, note := range append(target.Doubts(), service.CancelNotes(target)...) {
 		q.Warnings = append(q.Warnings, "Note that "+note+".")

@@ -8,25 +8,27 @@ import (
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/confirm"
+	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// readPrompt returns the prompt that a form names.
-func (s *server) readPrompt(ctx context.Context, f form) (outbox.Entry, error) {
-	entries, err := s.Outbox.List(ctx, f.Get("workspace"), f.Get("session"))
-	if err != nil {
-		return outbox.Entry{}, err
+// readPrompt returns the prompt that a form names. If that has left the outbox, the error says what has become of it.
+func (s *server) readPrompt(ctx context.Context, f form) (found service.DiagnosedPrompt, _ error) {
+	lane := storage.EntryQuery{Workspace: f.Get("workspace"), Session: f.Get("session")}
+	_, err := s.OutboxView().Walk(ctx, lane, func(prompt service.DiagnosedPrompt) {
+		if prompt.ID == f.Get("id") {
+			found = prompt
+		}
+	})
+	if err == nil && found.ID == "" {
+		err = s.newGonePromptError(ctx, f)
 	}
-	i := slices.IndexFunc(entries, func(e outbox.Entry) bool { return e.ID == f.Get("id") })
-	if i < 0 {
-		return outbox.Entry{}, s.newGonePromptError(ctx, f)
-	}
-	return entries[i], nil
+	return found, err
 }
-
-const promptIsNotInError = "is no longer in error"
 
 // newGonePromptError says what has become of a form's prompt, which has left the outbox.
 func (s *server) newGonePromptError(ctx context.Context, f form) error {
@@ -52,9 +54,39 @@ func namePrompt(e outbox.Entry) string {
 	return fmt.Sprintf("The prompt %s for %s in %s", prompts.ShortID(e.ID), e.SessionID, e.WorkspaceID)
 }
 
-// promptQuestion returns a question about a prompt, which is out of date after the next send (WEB-3.3).
-func promptQuestion(e outbox.Entry, fate, yes string, warnings ...string) question {
-	return question{Text: namePrompt(e) + " " + fate + ".", Quote: e.Text, Warnings: warnings, Yes: yes, state: toString(e.AttemptNo)}
+// promptQuestion returns a question about a prompt, below its present state (WEB-3.3).
+func (s *server) promptQuestion(prompt service.DiagnosedPrompt, fate, yes string, warnings ...string) question {
+	e := prompt.Entry
+	state := fmt.Sprintf("The prompt's state is “%s”.", prompt.State.Word())
+	if !e.LastAttemptAt.IsZero() {
+		state += fmt.Sprintf(" Its last send, number %d, began %s.", e.AttemptNo, humanize.Distance(e.LastAttemptAt.Unix(), s.Now().Unix()))
+	}
+
+	q := question{Present: []string{state}, version: confirm.OfPrompt(e), Text: namePrompt(e) + " " + fate + ".", Quote: e.Text, Warnings: warnings, Yes: yes}
+	if cause := prompt.ShortCause(); cause != "" {
+		q.Present = append(q.Present, "Cause: "+cause)
+	}
+	return q
+}
+
+// actOnPrompt is [form.actOnSeen] for the prompt that a form names. Both functions get a recent reading of that prompt.
+func (s *server) actOnPrompt(
+	ctx context.Context, f form, act func(outbox.SeenEntry, service.DiagnosedPrompt) (notice, error), newQuestion func(service.DiagnosedPrompt) (question, error),
+) (notice, error) {
+	defer s.ForgetSurvey()
+	return f.actOnSeen(func(seen confirm.Version) (notice, error) {
+		prompt, err := s.readPrompt(ctx, f)
+		if err != nil {
+			return notice{}, err
+		}
+		return act(outbox.SeenEntry{Lane: prompt.Lane(), ID: prompt.ID, Version: seen}, prompt)
+	}, func() (question, error) {
+		prompt, err := s.readPrompt(ctx, f)
+		if err != nil {
+			return question{}, err
+		}
+		return newQuestion(prompt)
+	})
 }
 
 // askAfterBusy returns the question of an action that found its prompt busy. That passes by itself, so the user may
@@ -64,72 +96,62 @@ func askAfterBusy(f form, q question) error {
 	return f.ask(q)
 }
 
-// retry gives a prompt in error back to the worker, who first checks one that may have arrived. If nothing can
-// check it, or the form has the field "resend", it is sent again after a question.
+// retry gives a prompt in error back to the worker, who first checks one that may have arrived. If the form has the field
+// "resend", the prompt is sent again without a check.
 func (s *server) retry(ctx context.Context, f form) (notice, error) {
-	defer s.ForgetSurvey()
-	e, err := s.readPrompt(ctx, f)
-	if err != nil {
-		return notice{}, err
-	}
-	if e.Status != outbox.StatusError {
-		return notice{}, newPromptError(f, promptIsNotInError)
-	}
-	if f.Get("resend") != "" {
-		return s.resend(ctx, f, e)
+	act := func(seen outbox.SeenEntry, prompt service.DiagnosedPrompt) (notice, error) {
+		e := prompt.Entry
+		result, err := seen.Retry(ctx, s.Outbox, outbox.RetryOptions{Resend: f.Has("resend")})
+		switch {
+		case errors.Is(err, outbox.ErrFateUnknown): // the page offered a check, but the worker has since lost its verifier
+			return notice{}, confirm.ErrChanged
+		case err != nil:
+			return notice{}, err
+		case result == outbox.RetryBusy:
+			return notice{}, askAfterBusy(f, s.retryQuestion(f, prompt))
+		case result != outbox.RetryUpdated:
+			return notice{}, confirm.ErrChanged
+		case s.isCheckedFirst(f, e):
+			return noticef("%s waits to be checked again. If the verifier finds it absent, it is sent.", namePrompt(e)).with(s.delayNotes(ctx, e.WorkspaceID)...), nil
+		}
+		return noticef("%s waits to be sent again.", namePrompt(e)).with(s.delayNotes(ctx, e.WorkspaceID)...), nil
 	}
 
-	needsCheck := e.Unknown && !s.isIdempotent(e.WorkspaceID)
-	q := promptQuestion(e, "will be sent again", "Send it again")
-	if needsCheck {
-		q = promptQuestion(e, "will be checked again, and sent if the verifier finds it absent", "Check it again")
+	return s.actOnPrompt(ctx, f, act, func(prompt service.DiagnosedPrompt) (question, error) {
+		e := prompt.Entry
+		if e.Status != outbox.StatusError {
+			return question{}, newPromptError(f, fmt.Sprintf("is no longer in error, and its state is now “%s”", prompt.State.Word()))
+		}
+		if e.Unknown && e.Reason == rules.ReasonNoVerifier {
+			f.Set("resend", "yes") // nothing can check it
+		}
+		return s.retryQuestion(f, prompt), nil
+	})
+}
+
+// isCheckedFirst reports whether a form's retry asks the verifier before it sends a prompt.
+func (s *server) isCheckedFirst(f form, e outbox.Entry) bool {
+	return e.Unknown && !f.Has("resend") && !s.isIdempotent(e.WorkspaceID)
+}
+
+func (s *server) retryQuestion(f form, prompt service.DiagnosedPrompt) question {
+	e := prompt.Entry
+	if s.isCheckedFirst(f, e) {
+		return s.promptQuestion(prompt, "will be checked again, and sent if the verifier finds it absent", "Check it again")
 	}
 
-	err = s.retryWith(ctx, f, q, outbox.RetryOptions{})
+	q := s.promptQuestion(prompt, "will be sent again", "Send it again")
+	wasSentAgain := e.FailedNo > e.Attempts // a retry resets only the second count
 	switch {
-	case errors.Is(err, outbox.ErrFateUnknown):
-		return s.resend(ctx, f, e)
-	case err != nil:
-		return notice{}, err
-	case needsCheck:
-		return noticef("%s waits to be checked again. If the verifier finds it absent, it is sent.", namePrompt(e)).with(s.delayNotes(ctx, e.WorkspaceID)...), nil
+	case !e.Unknown:
+	case s.isIdempotent(e.WorkspaceID):
+		q.Warnings = []string{"Nobody knows whether this prompt arrived. Its route is idempotent, so the receiver should ignore a second copy."}
+	case wasSentAgain:
+		q.Warnings = []string{"This prompt has already been sent again, and nobody knows whether that copy arrived. Look at the session first: another send may add one more copy."}
+	default:
+		q.Warnings = []string{"Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice."}
 	}
-	return s.waitsToBeSent(ctx, e), nil
-}
-
-func (s *server) resend(ctx context.Context, f form, e outbox.Entry) (notice, error) {
-	warning := "Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice."
-	if s.isIdempotent(e.WorkspaceID) {
-		warning = "Nobody knows whether this prompt arrived. Its route is idempotent, so the receiver should ignore a second copy."
-	}
-	q := promptQuestion(e, "will be sent again", "Send it again", warning)
-	if err := f.require(q); err != nil {
-		return notice{}, err
-	}
-	if err := s.retryWith(ctx, f, q, outbox.RetryOptions{Resend: true}); err != nil {
-		return notice{}, err
-	}
-	return s.waitsToBeSent(ctx, e), nil
-}
-
-// retryWith retries the prompt that a form names. If that is busy, it asks q.
-func (s *server) retryWith(ctx context.Context, f form, q question, options outbox.RetryOptions) error {
-	result, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), options)
-	switch {
-	case err != nil:
-		return err
-	case result == outbox.RetryNotFound:
-		return s.newGonePromptError(ctx, f)
-	case result == outbox.RetryBusy:
-		return askAfterBusy(f, q)
-	case result == outbox.RetryNotError:
-		return newPromptError(f, promptIsNotInError)
-	}
-	return nil
-}
-
-func (s *server) waitsToBeSent(ctx context.Context, e outbox.Entry) notice {
-	return noticef("%s waits to be sent again.", namePrompt(e)).with(s.delayNotes(ctx, e.WorkspaceID)...)
+	return q
 }
 
 // delayNotes returns a note for each thing that keeps all prompts of a workspace waiting. It hides an error, because it
@@ -156,28 +178,26 @@ func (s *server) isIdempotent(workspace string) bool {
 }
 
 func (s *server) dismiss(ctx context.Context, f form) (notice, error) {
-	defer s.ForgetSurvey()
-	e, err := s.readPrompt(ctx, f)
-	if err != nil {
-		return notice{}, err
+	act := func(seen outbox.SeenEntry, prompt service.DiagnosedPrompt) (notice, error) {
+		switch result, err := seen.Dismiss(ctx, s.Outbox); {
+		case err != nil:
+			return notice{}, err
+		case result == outbox.DismissBusy:
+			return notice{}, askAfterBusy(f, s.dismissQuestion(prompt))
+		case result == outbox.DismissNotFound:
+			return notice{}, confirm.ErrChanged
+		}
+		return noticef("%s was deleted.", namePrompt(prompt.Entry)), nil
 	}
-	q := promptQuestion(e, "will be deleted for good", "Delete it")
-	if e.Status == outbox.StatusPending {
-		q.Warnings = append(q.Warnings, "It waits to be sent.")
-	}
-	if err := f.require(q); err != nil {
-		return notice{}, err
-	}
+	return s.actOnPrompt(ctx, f, act, func(prompt service.DiagnosedPrompt) (question, error) { return s.dismissQuestion(prompt), nil })
+}
 
-	switch result, err := s.Outbox.Dismiss(ctx, e.WorkspaceID, e.SessionID, e.ID); {
-	case err != nil:
-		return notice{}, err
-	case result == outbox.DismissNotFound:
-		return notice{}, s.newGonePromptError(ctx, f)
-	case result == outbox.DismissBusy:
-		return notice{}, askAfterBusy(f, q)
+func (s *server) dismissQuestion(prompt service.DiagnosedPrompt) question {
+	q := s.promptQuestion(prompt, "will be deleted for good", "Delete it")
+	if prompt.Status == outbox.StatusPending {
+		q.Warnings = []string{"It waits to be sent."}
 	}
-	return noticef("%s was deleted.", namePrompt(e)), nil
+	return q
 }
 
 func (s *server) park(ctx context.Context, f form) (notice, error) {

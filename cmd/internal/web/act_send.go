@@ -34,23 +34,53 @@ func (s *server) sendText(ctx context.Context, f form) (notice, error) {
 		return notice{}, err
 	}
 
-	// A browser that never learned of a send keeps its draft, and the user may add to that (WEB-3.2).
-	draft := strings.Join([]string{"draft", f.Get("once"), f.Get("to"), f.Get("item")}, "\n")
-	rest, isExtended := cutSentText(text, s.outcomes.get(draft).sentText)
-	if rest == "" {
+	rest, err := s.unsentPart(ctx, f, to.agent, text)
+	if err != nil {
+		return notice{}, err
+	}
+	if rest.text == "" {
 		return notice{Text: "Your message was sent to " + to.agent + ".", IsRepeat: true}, nil
 	}
-	to.expectsOpen = to.expectsOpen && !isExtended // its beginning has closed the message
+	to.expectsOpen = to.expectsOpen && !rest.isExtension // its beginning has closed the message
 	n, err := s.sendTo(ctx, f, to, rest)
 	if err != nil {
 		return notice{}, err
 	}
 
-	s.outcomes.put(draft, outcome{sentText: text})
-	if isExtended {
+	if rest.isExtension {
 		n = n.with("its beginning had already arrived, so only the rest was sent")
 	}
 	return n, nil
+}
+
+// draftPart is the part of a draft that one message carries.
+type draftPart struct {
+	text        string
+	dedupe      string
+	isExtension bool // an earlier message has carried the beginning of the draft
+}
+
+// unsentPart returns what has yet to be sent of a draft. A browser that never learned of a send keeps its draft, and the
+// user may add to that. The messages of a draft have numbered dedupe ids, so the database knows what has arrived, even
+// after a restart of the server (WEB-3.2).
+func (s *server) unsentPart(ctx context.Context, f form, to, text string) (draftPart, error) {
+	recipients, err := s.Recipients(app.Send{From: s.Person, To: to})
+	if err != nil {
+		return draftPart{}, err
+	}
+
+	draft := digest(strings.Join([]string{f.Get("once"), f.Get("to"), f.Get("item")}, "\n"))
+	part := draftPart{text: text}
+	for number := 1; ; number++ {
+		part.dedupe = fmt.Sprintf("draft:%s:%d", draft, number)
+		sent, isUsed, err := s.Inbox.SentWithDedupe(ctx, recipients[0], part.dedupe) // all of them get a message, or none
+		if err != nil || !isUsed {
+			return part, err
+		}
+		if rest, found := cutSentText(part.text, sent); found {
+			part.text, part.isExtension = rest, true
+		}
+	}
 }
 
 // cutSentText returns what follows sent in a text. It returns the whole text unless that begins with the words of sent.
@@ -65,25 +95,25 @@ func cutSentText(text, sent string) (rest string, found bool) {
 	return rest, true
 }
 
-// sendTo sends a text, unless the user must confirm its destination first.
-func (s *server) sendTo(ctx context.Context, f form, to destination, text string) (notice, error) {
-	if err := s.confirmDestination(ctx, f, to, text); err != nil {
+// sendTo sends a part of a draft, unless the user must confirm its destination first.
+func (s *server) sendTo(ctx context.Context, f form, to destination, part draftPart) (notice, error) {
+	if err := s.confirmDestination(ctx, f, to, part.text); err != nil {
 		return notice{}, err
 	}
 
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // otherwise agents are told that nobody reads the person's mail
 		return notice{}, err
 	}
-	s.MarkAsUsers(text) // SEE-8.1
+	s.MarkAsUsers(part.text) // SEE-8.1
 
 	if to.message.ID == 0 {
-		sent, err := s.Send(ctx, app.Send{From: s.Person, To: to.agent, Text: text, Dedupe: f.id})
+		sent, err := s.Send(ctx, app.Send{From: s.Person, To: to.agent, Text: part.text, Dedupe: part.dedupe})
 		if err != nil {
 			return notice{}, err
 		}
 		return sentNotice("Your message", sent...), nil
 	}
-	sent, err := s.Reply(ctx, app.Reply{Message: to.re, From: s.Person, Text: text, Dedupe: f.id})
+	sent, err := s.Reply(ctx, app.Reply{Message: to.re, From: s.Person, Text: part.text, Dedupe: part.dedupe})
 	if err != nil {
 		return notice{}, err
 	}
@@ -144,7 +174,6 @@ func (s *server) confirmDestination(ctx context.Context, f form, to destination,
 	for _, l := range waiting {
 		q.Warnings, q.Waiting = append(q.Warnings, describeWait(l)), append(q.Waiting, l.ID)
 	}
-	q.state = q.Text // a confirmation of one reason does not cover another
 	return f.require(q)
 }
 

@@ -101,7 +101,7 @@ func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 	if text := r.get("/"); strings.Count(text, "Dead letter") != 2 {
 		t.Error(text)
 	}
-	r.post("unpark", "item", dead, "subscription", "jobs")
+	r.click(r.get("/item?id="+dead), "Deliver again")
 	if text := r.get("/"); strings.Count(text, "Dead letter") != 1 {
 		t.Error(text)
 	}
@@ -163,8 +163,8 @@ func TestNoticeSaysWhatHasBecomeOfAJob(t *testing.T) {
 	}
 
 	failTwice()
-	inOrder(t, r.press("unpark", fields...), "Job 1 of jobs, “1”, waits for a worker again.")
+	inOrder(t, r.click(r.get("/item?id=1"), "Deliver again"), "Job 1 of jobs, “1”, waits for a worker again.")
 	failTwice()
 	r.clock.at.Add(3600)
-	inOrder(t, r.press("unpark", fields...), "is no longer a dead letter.", "has expired, so no pull delivers it")
+	inOrder(t, r.click(r.press("unpark", fields...), "Deliver it again"), "is no longer a dead letter.", "has expired, so no pull delivers it")
 }

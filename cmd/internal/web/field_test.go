@@ -139,7 +139,7 @@ func TestMessageThatIsDoneLeavesTheFieldAndTheAddress(t *testing.T) {
 	b.wantTarget(0)
 }
 
-// Rules: WEB-9.7
+// Rules: WEB-3.14, WEB-9.7
 func TestAnythingButAnAnswerToAWaitingAgentAsksFirst(t *testing.T) {
 	r := newRig(t)
 	r.question("fixer", "reviewer", "May I merge?")

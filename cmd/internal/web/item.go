@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/confirm"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/domain/source"
@@ -34,9 +36,10 @@ type itemData struct {
 	Text         string       // the payload
 	Size         int
 	Cut          bool
-	Happened     []event         // the oldest first
-	Deliveries   []jobs.Delivery // those that reject the item come last
-	More         int             // the number of deliveries that are left out
+	Happened     []event                    // the oldest first
+	Deliveries   []jobs.Delivery            // those that reject the item come last
+	Versions     map[string]confirm.Version // of the item in each subscription
+	More         int                        // the number of deliveries that are left out
 }
 
 // event is one line in the history of an item.
@@ -85,13 +88,21 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 		data.Title = service.ItemSummary(story.Item)
 		p.Title += " " + humanize.OneLine(data.Title, maxQuotedBytes)
 	}
+	data.addDeliveries(deliveries)
+	return nil
+}
+
+func (d *itemData) addDeliveries(deliveries []jobs.Delivery) {
+	d.Versions = map[string]confirm.Version{}
+	for _, one := range deliveries {
+		d.Versions[one.Subscription] = confirm.OfJob(one)
+	}
 
 	isRejected := func(d jobs.Delivery) bool { return d.State == jobs.Rejected }
 	rejected := slices.DeleteFunc(slices.Clone(deliveries), func(d jobs.Delivery) bool { return !isRejected(d) })
 	deliveries = append(slices.DeleteFunc(deliveries, isRejected), rejected...)
-	data.Deliveries = deliveries[:min(len(deliveries), fewRows)]
-	data.More = len(deliveries) - len(data.Deliveries)
-	return nil
+	d.Deliveries = deliveries[:min(len(deliveries), fewRows)]
+	d.More = len(deliveries) - len(d.Deliveries)
 }
 
 // addMessage adds what only a message has: its state and its answers (WEB-9.5).
@@ -126,9 +137,7 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 	for _, ack := range story.Acks {
 		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
 	}
-	for _, f := range story.Failures {
-		all = append(all, event{At: f.At, Text: "attempt " + toString(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
-	}
+	all = append(failureEvents(story.History), all...)
 
 	for _, l := range story.Leases {
 		tries := humanize.Count(l.Attempts, "attempt")
@@ -144,6 +153,38 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 		}
 	}
 	return all
+}
+
+// failureEvents returns an event for each failure that a history has kept (WEB-1.8).
+func failureEvents(history inbox.History) (all []event) {
+	previous := map[string]int64{} // the number of the last failure, by subscription
+	for _, f := range history {
+		if dropped := f.Number - previous[f.Subscription] - 1; dropped > 0 {
+			all = append(all, event{At: f.At, Text: "the history leaves out " + humanize.Count(dropped, "failure") + " in " + f.Subscription})
+		}
+		previous[f.Subscription] = f.Number
+
+		attempt := fmt.Sprint("attempt ", f.Attempt)
+		if hasSeveralRounds := f.RoundEnded || f.Round > 1; hasSeveralRounds {
+			attempt += fmt.Sprint(" of round ", f.Round)
+		}
+		text := attempt + " " + failureVerb(f.Kind) + " in " + f.Subscription
+		if f.Owner != "" {
+			text += ", run by"
+		}
+		all = append(all, event{At: f.At, Text: text, Who: f.Owner, Note: f.Error})
+	}
+	return all
+}
+
+func failureVerb(kind inbox.FailureKind) string {
+	switch kind {
+	case inbox.Postponed:
+		return "was postponed"
+	case inbox.LeaseLost:
+		return "lost its lease"
+	}
+	return "failed"
 }
 
 // formatPayload returns a string as its text, and other payloads as indented JSON where possible. cut reports that it is

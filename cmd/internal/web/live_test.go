@@ -162,6 +162,20 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	r.reports(1)
 	r.team()
 	r.week()
+	r.unverifiable("web", "ses_2", report(1))
+	_, done := r.post("ack", "item", "45", "as", "ann", "subscription", "mail:ann")
+	_, question := r.post("dismiss", "workspace", "web", "session", "ses_2", "id", r.prompts[1])
+	_, cancel := r.post("cancel", "item", "40", "version", "old")
+	r.checkAccessibility(done, question, cancel, "/queue?name=jobs&dead=jobs", "/queue?name=jobs&find=%2340", "/item?id=41", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody")
+
+	r, store := newSQLiteRig(t)
+	r.importPeriodicJobs()
+	r.checkAccessibility("/queue?name=reports", r.serveOnePrompt(store, nil), "/outbox", "/outbox?id=unknown")
+}
+
+// checkAccessibility opens some pages at the width of a phone, in both color schemes.
+func (r *rig) checkAccessibility(paths ...string) {
+	t := r.T
 	b := r.open()
 	axe, err := os.ReadFile(os.Getenv("AXE"))
 	if os.Getenv("AXE") == "" {
@@ -169,10 +183,7 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	} else if err != nil {
 		t.Fatal(err)
 	}
-	r.unverifiable("web", "ses_2", report(1))
-	_, done := r.post("ack", "item", "45", "as", "ann", "subscription", "mail:ann")
-	_, question := r.post("dismiss", "workspace", "web", "session", "ses_2", "id", r.prompts[1])
-	for _, path := range []string{done, question, "/queue?name=jobs&dead=jobs", "/queue?name=jobs&find=%2340", "/item?id=41", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody"} {
+	for _, path := range paths {
 		grounds := map[string]bool{}
 		for _, scheme := range []string{"light", "dark"} {
 			b.screen(380, scheme)

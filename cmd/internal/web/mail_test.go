@@ -102,6 +102,44 @@ func TestFormWorksOnceAcrossARestart(t *testing.T) {
 	}
 }
 
+// Rules: WEB-3.2
+func TestExtendedDraftRepeatsNothingAfterARestart(t *testing.T) {
+	r := newRig(t)
+	r.send("fixer", "ann", "Which one?")
+	send := func(once, text string) string {
+		r.page.outcomes = outcomes{}
+		return r.press("reply", "item", "1", "open", "yes", "text", text, "once", once)
+	}
+
+	lacks(t, send("A", "The first."), "already arrived")
+	inOrder(t, send("A", "The first. Add a test."), "its beginning had already arrived")
+	send("A", "The first. Add a test.\r\nThen push.")
+	inOrder(t, send("A", "The first. Add a test."), "was not repeated")
+	r.wantMail("fixer", "1:The first.,1:Add a test.,1:Then push.")
+}
+
+// Rules: WEB-3.2
+func TestRewrittenOrNewDraftIsSentWhole(t *testing.T) {
+	r := newRig(t)
+	for _, draft := range [][2]string{{"A", "Go"}, {"A", "Good work"}, {"A", "Good work so far"}, {"B", "Go on"}} {
+		r.post("send", "to", "fixer", "text", draft[1], "once", draft[0])
+	}
+	r.wantMail("fixer", "0:Go,0:Good work,0:so far,0:Go on")
+}
+
+// Rules: WEB-6.6
+func TestSearchFindsTextThatWasCopiedFromThePage(t *testing.T) {
+	r := newRig(t)
+	r.publish("events", "", `{"n":5,"m":6}`)
+	r.publish("events", "", `{"n":55,"m":6}`)
+	inOrder(t, r.get("/item?id=1"), "&#34;n&#34;: 5,")
+	for _, path := range []string{"/queue?", "/queue?name=events&"} {
+		page := r.get(path + "find=%22n%22%3A+5%2C")
+		inOrder(t, page, `id="item-1"`)
+		lacks(t, page, `id="item-2"`)
+	}
+}
+
 // Rules: WEB-6.4
 func TestSearchListsMessagesFirst(t *testing.T) {
 	r := newRig(t)

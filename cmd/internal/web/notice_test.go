@@ -55,7 +55,7 @@ func TestPageAsksBeforeItStopsARunningJob(t *testing.T) {
 	r.pull("night", "worker")
 	ack = r.click(r.get("/item?id=2"), "Ack")
 	r.fail(2, "")
-	r.post("unpark", "item", "2", "subscription", "night")
+	r.unpark(2)
 	inOrder(t, r.click(ack, "Mark it as done"), "worker no longer runs job 2")
 }
 

@@ -2,10 +2,13 @@ package web
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
+
+	"github.com/tundish-go/tundish/domain/confirm"
 )
 
 // question is what the user must confirm before an action. Its texts are not escaped.
@@ -17,18 +20,18 @@ type question struct {
 	Refusal  string   // why the user's last click did nothing, or empty
 	// Waiting has the ids of the messages that the form's text can answer instead. Each gets a button.
 	Waiting []int64
-	// state stands for the facts that matter to the decision, but are in no warning. It must not change
-	// with ordinary progress, such as a renewed lease.
-	state string
+	// Present says what has become of the job or prompt, and why, in whole sentences. version is that of the same reading.
+	Present []string
+	version confirm.Version
 
-	form form // the one that is to be confirmed; require sets it
+	form form // the one that is to be confirmed; ask sets it
 }
 
 func (q *question) Error() string { return q.Text }
 
-// facts returns a digest of the state and of each warning. A confirmation carries them in its fields "seen".
+// facts returns a digest of the text and of each warning. A confirmation carries them in its fields "seen".
 func (q *question) facts() (digests []string) {
-	for _, fact := range append([]string{q.state}, q.Warnings...) {
+	for _, fact := range append([]string{q.Text}, q.Warnings...) {
 		digests = append(digests, digest(fact))
 	}
 	return digests
@@ -39,8 +42,8 @@ func digest(text string) string {
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// require returns the question as an error, unless the form confirms one that had the same state and
-// at least the same warnings (WEB-3.9).
+// require returns the question as an error, unless the form confirms one that had the same text and
+// at least the same warnings (WEB-3.14). It is for messages and workspaces, which have no version.
 func (f form) require(q question) error {
 	isNew := func(fact string) bool { return !slices.Contains(f.Values["seen"], fact) }
 	if !slices.ContainsFunc(q.facts(), isNew) {
@@ -50,6 +53,27 @@ func (f form) require(q question) error {
 		q.Refusal = "Nothing was done, because this has changed since you were asked."
 	}
 	return f.ask(q)
+}
+
+// actOnSeen calls act with the version of the job or prompt that the form's page showed. If the form has no version, or
+// act finds another, it returns the question that newQuestion makes from the present state (WEB-3.9). So a button
+// without a version always leads to a question.
+func (f form) actOnSeen(act func(confirm.Version) (notice, error), newQuestion func() (question, error)) (notice, error) {
+	seen, refusal := confirm.Version(f.Get("version")), ""
+	if seen != "" {
+		n, err := act(seen)
+		if !errors.Is(err, confirm.ErrChanged) {
+			return n, err
+		}
+		refusal = "Nothing was done, because this has changed since you saw it."
+	}
+
+	q, err := newQuestion()
+	if err != nil {
+		return notice{}, err
+	}
+	q.Refusal = refusal
+	return notice{}, f.ask(q)
 }
 
 // ask returns the question as an error, whatever the form confirms.
@@ -72,7 +96,11 @@ func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
 	fields := maps.Clone(q.form.Values)
 	fields.Del("back")
 	fields.Del("once")
-	fields["seen"] = q.facts()
+	if q.version != "" {
+		fields.Set("version", string(q.version))
+	} else {
+		fields["seen"] = q.facts()
+	}
 
 	newButton := func(label string) button {
 		b := p.Button(r.PathValue("action"), label)
@@ -83,7 +111,7 @@ func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
 		}
 		return b
 	}
-	confirm := newButton(q.Yes)
+	yes := newButton(q.Yes)
 
 	var answers []button
 	for _, id := range q.Waiting {
@@ -93,6 +121,6 @@ func (s *server) serveQuestion(w http.ResponseWriter, r *http.Request) {
 	p.Data = struct {
 		Question *question
 		Buttons  []button
-	}{q, append(answers, confirm)}
+	}{q, append(answers, yes)}
 	s.render(w, http.StatusOK, "ask", p)
 }

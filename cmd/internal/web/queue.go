@@ -22,6 +22,7 @@ type queueData struct {
 	Dead          string // the subscription whose dead letters the page lists; empty for all items
 	Items         []app.ItemView
 	Subscriptions []service.SubscriptionInfo
+	Scheduled     []scheduledRow            // the soonest first
 	Jobs          map[int64][]jobs.Delivery // by item
 	Older         int64                     // where the next page begins; 0 for none
 	OlderMail     int64                     // like Older, for the messages that a search has found
@@ -69,7 +70,17 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 		}
 	}
 
-	found, err := s.readItems(r.Context(), data, p.Find)
+	if isFirstPage := p.Find == "" && data.Dead == "" && data.Before == 0; isFirstPage {
+		if data.Scheduled, err = s.readScheduled(r.Context(), data.Name); err != nil {
+			return err
+		}
+	}
+	return s.addItems(r.Context(), data, state, p.Find)
+}
+
+// addItems adds a page of a queue's items, with its subscriptions and what has become of the items in them.
+func (s *server) addItems(ctx context.Context, data *queueData, state *snapshot, find string) error {
+	found, err := s.readItems(ctx, data, find)
 	if err != nil {
 		return err
 	}
@@ -78,7 +89,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	data.Older, data.SearchedAll = found.Older, found.Older == 0
 
 	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]jobs.Delivery{}
-	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
+	jobs, err := service.JobRows(ctx, s.Inbox, data.Items, "")
 	if err != nil {
 		return err
 	}

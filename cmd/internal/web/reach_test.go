@@ -28,9 +28,9 @@ func TestPromptsCanBeReadWholeAndToldApart(t *testing.T) {
 	b.visit("/outbox")
 	b.SelectRow(id)
 
-	b.Script("window.text = document.activeElement.querySelector('.text')")
+	b.Script("window.text = document.activeElement.closest('li').querySelector('.text')")
 	b.Until("text.clientHeight < text.scrollHeight")
-	run(b, chromedp.Click(":focus summary"))
+	run(b, chromedp.Click("li:focus-within summary"))
 	b.Until("text.clientHeight === text.scrollHeight")
 	b.Script("text.closest('li').querySelector('button').click()")
 	b.See("#question", "The prompt "+id)

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/web/markdown"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/confirm"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/domain/source"
@@ -27,6 +28,7 @@ import (
 // page is the data that every template gets. Data holds the part that is specific to one page.
 type page struct {
 	Title       string
+	Template    string // empty for the one that the path selects
 	NavEntry    string // the current entry of the navigation: agents, outbox, history, or empty
 	Person      string
 	ReadOnly    bool
@@ -61,7 +63,7 @@ func (p page) snapshotWait() time.Duration {
 	return pageWait
 }
 
-// servePage serves the page whose data fill provides. The request's path selects the template.
+// servePage serves the page whose data fill provides.
 func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*http.Request, *page) error) {
 	now := s.Now()
 	zone := now.Format("MST")
@@ -95,7 +97,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 		return
 	}
 
-	text, ok := s.execute(w, templateOf(r.URL.Path), p)
+	text, ok := s.execute(w, cmp.Or(p.Template, strings.Trim(r.URL.Path, "/"), "home"), p)
 	if !ok {
 		return
 	}
@@ -113,8 +115,6 @@ func queryInt(r *http.Request, name string) int64 {
 	n, _ := strconv.ParseInt(r.FormValue(name), 10, 64)
 	return max(0, n)
 }
-
-func templateOf(path string) string { return cmp.Or(strings.Trim(path, "/"), "home") }
 
 // execute returns a whole page, so that an error never leaves half of one, and sets its content type. If it fails, it
 // has responded with the error.
@@ -190,6 +190,10 @@ func (b button) With(name, value string) button {
 	b.Fields = append(slices.Clip(b.Fields), name, value)
 	return b
 }
+
+// Seeing returns a copy of the button that acts without a question, as long as its target has the version that the page
+// shows (WEB-3.9).
+func (b button) Seeing(version confirm.Version) button { return b.With("version", string(version)) }
 
 // staying returns a copy of the button that does not leave the page.
 func (b button) staying() button {
@@ -274,6 +278,7 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
 		},
+		"versionOf": confirm.OfJob,
 		"canCancel": canCancel, "mayBecomeJobs": jobs.MayBecomeJobs,
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}

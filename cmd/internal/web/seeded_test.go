@@ -266,3 +266,33 @@ func TestEachRequestNamesWhatTheUserHasSeen(t *testing.T) {
 		})
 	}
 }
+
+// steeredScreen is a steered browser as a screen, so that its updates are merged into the page that it shows.
+type steeredScreen struct{ *browser }
+
+func (s steeredScreen) openPage(path string) {
+	s.visit(path)
+	s.holdUpdates()
+}
+
+const formButtons = `[...document.querySelectorAll('main form[method=post] button')]`
+
+func (s steeredScreen) labels() []string {
+	return run(s.browser, chromedp.Evaluate[[]string](formButtons+".filter(button => button.checkVisibility()).map(button => button.textContent)"))
+}
+
+func (s steeredScreen) clickButton(label string) {
+	s.Script(fmt.Sprintf("window.isLeft = true; %s.find(button => button.checkVisibility() && button.textContent === %q).click()", formButtons, label))
+	s.Until("!window.isLeft && document.readyState === 'complete'")
+}
+
+func (s steeredScreen) isQuestion() bool {
+	return run(s.browser, chromedp.Evaluate[bool]("document.getElementById('question') !== null"))
+}
+
+// Rules: WEB-3.9
+func TestEachActionInABrowserReachesOnlyTheVersionThatTheUserHasSeen(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	runVersionMix(r, steeredScreen{r.openSteered("/")}, 0, 40)
+}
