@@ -1,5 +1,7 @@
 // Package confirm decides whether a job or a prompt is still what a user saw when they chose an action for it
 // (WEB-3.9). A front end keeps the [Version] of what it shows, and the transaction that acts calls [Version.Check].
+//
+// No guide shows this package, so any release may change it.
 package confirm
 
 import (

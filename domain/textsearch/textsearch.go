@@ -1,4 +1,6 @@
 // Package textsearch decides which items a search for a text finds (WEB-6.6).
+//
+// No guide shows this package, so any release may change it.
 package textsearch
 
 import (
