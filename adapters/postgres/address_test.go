@@ -58,17 +58,17 @@ func TestForeignSchemaIsRefusedUnchanged(t *testing.T) {
 // An inbox without one of its tables is neither empty nor created again.
 // Rules: PG-12.3
 func TestMissingTableIsAnError(t *testing.T) {
-	p := direct(t).(place)
-	store := p.Open(t)
-	defer store.Close()
-	for _, statement := range []string{"DROP TABLE @.queue", "DELETE FROM @.tundish"} {
-		if err := insert(t, store); err != nil && statement == "DROP TABLE @.queue" {
+	for statement, want := range map[string]domain.Code{"DROP TABLE @.queue": domain.Foreign, "DELETE FROM @.tundish": domain.Corrupt} {
+		p := direct(t).(place)
+		store := p.Open(t)
+		defer store.Close()
+		if err := insert(t, store); err != nil {
 			t.Fatal(err)
 		}
 		p.server.Query(t, strings.ReplaceAll(statement, "@", p.schema))
 		read := store.View(t.Context(), func(storage.Reader) error { return nil })
 		for what, err := range map[string]error{"read": read, "write": insert(t, store)} {
-			if domain.CodeOf(err) != domain.Foreign {
+			if domain.CodeOf(err) != want {
 				t.Errorf("%s after %s: %v", what, statement, err)
 			}
 		}
