@@ -29,7 +29,8 @@ var upgradeSteps = []upgradeStep{
 		"done bool, again time.Time) error", "done bool, again time.Time, failure string) error",
 		"done, again)", "done, again, failure)",
 	}},
-	{quote: "Give `DueHooks` the first parameter `workspaces`", names: []string{"ports/storage.OutboxReader", "ports/storage.OutboxReader.DueHooks"}},
+	{quote: "Give `DueHooks` the first parameter `workspaces`", names: []string{"ports/storage.OutboxReader.DueHooks"}},
+	{quote: "Add `Dedupe` and `FailedHooks`", names: []string{"ports/storage.OutboxReader"}},
 	{quote: "Add `HookRoutes` and `UpdateHookRoutes`", names: []string{"ports/storage.Outbox", "ports/storage.Store", "ports/porttest.OutboxStore"}},
 }
 
