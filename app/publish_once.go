@@ -10,8 +10,8 @@ import (
 )
 
 // PublishOnce is [Inbox.PublishAll] with one dedupe id for the whole batch, which is far cheaper than an id for each
-// message. If the queue remembers that id, nothing is stored, and the results are those of the earlier call. So an id
-// must only ever name one batch. No draft may have a release time or a dedupe id of its own (RPC-7.3).
+// message. If the queue remembers a batch with that id and size, nothing is stored, and the results are those of the
+// earlier call. No draft may have a release time or a dedupe id of its own (RPC-7.3).
 //
 // The id is recorded for the first item, and the ids of the other items follow that one's: see
 // storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because the request of a killed
@@ -24,7 +24,7 @@ func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, draft
 		return nil, nil
 	}
 	call := &publishCall{drafts: slices.Clone(drafts)}
-	call.drafts[0].dedupe = dedupe
+	call.drafts[0].dedupe = inbox.BatchDedupe(dedupe, len(drafts))
 
 	err := in.insert(ctx, queue, MaxPayloadBytes, func(tx txn.Writer, now int64) (int, error) {
 		first, isRepeat, err := call.drafts[0].findDuplicate(tx, now)
@@ -32,8 +32,8 @@ func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, draft
 			return 0, err
 		}
 		if isRepeat {
-			call.results, err = repeatedResults(first, len(drafts))
-			return 0, err
+			call.results = repeatedResults(first, len(drafts))
+			return 0, nil
 		}
 		return storeCalls(tx, []*publishCall{call}, now)
 	})
@@ -57,13 +57,10 @@ func checkBatchWithOneID(queue, dedupe string, drafts []Draft) error {
 }
 
 // repeatedResults returns the results of a batch of size messages that was stored before, given that of its first.
-func repeatedResults(first Published, size int) ([]Published, error) {
-	if first.ID == 0 {
-		return nil, domain.Invalidf("give the batch an id of its own", "the batch's dedupe id belongs to the scheduled message %d", first.Scheduled)
-	}
+func repeatedResults(first Published, size int) []Published {
 	results := make([]Published, size)
 	for i := range results {
 		results[i] = Published{ID: first.ID + int64(i), Duplicate: true}
 	}
-	return results, nil
+	return results
 }

@@ -46,20 +46,38 @@ func TestRepeatedBatchStoresNothingAndReturnsItsIDs(t *testing.T) {
 	expect("a", 7, false)
 }
 
+// Only the first item's id is recorded, so the other ids of such a repeat would be made up.
+// Rules: RPC-7.3
+func TestBatchIsNoRepeatOfAnotherSizeOrOfASingleMessage(t *testing.T) {
+	h := newHouse(t)
+	h.batch(app.Message{Payload: []byte("1"), Dedupe: "item"})
+	h.batch(app.Message{Payload: []byte("1"), Dedupe: "scheduled", Release: inbox.When{In: 600}})
+	draft, err := h.Prepare(h.Context(), app.Message{Queue: "q", Payload: []byte("1")})
+	h.must(err)
+	_, err = h.PublishOnce(h.Context(), "q", "smaller", []app.Draft{draft, draft})
+	h.must(err)
+
+	next := int64(4)
+	for _, dedupe := range []string{"item", "scheduled", "smaller"} {
+		want := []app.Published{{ID: next}, {ID: next + 1}, {ID: next + 2}}
+		if got, err := h.publishOnce(dedupe, app.Message{Queue: "q"}); err != nil || !slices.Equal(got, want) {
+			t.Errorf("the batch %s gave %+v, %v; want %+v", dedupe, got, err, want)
+		}
+		next += 3
+	}
+}
+
 // Rules: RPC-7.3
 func TestBatchWithOneIDRefusesWhatCouldBreakItsSequence(t *testing.T) {
 	h := newHouse(t)
-	h.batch(app.Message{Payload: []byte("1"), Dedupe: "scheduled", Release: inbox.When{In: 600}})
-
 	for name, test := range map[string]struct {
 		dedupe string
 		last   app.Message
 	}{
-		"an item with an id":            {"a", app.Message{Queue: "q", Dedupe: "own"}},
-		"a delayed item":                {"a", app.Message{Queue: "q", Release: inbox.When{In: 5}}},
-		"an item of another queue":      {"a", app.Message{Queue: "other"}},
-		"an invalid id":                 {"\n", app.Message{Queue: "q"}},
-		"the id of a scheduled message": {"scheduled", app.Message{Queue: "q"}},
+		"an item with an id":       {"a", app.Message{Queue: "q", Dedupe: "own"}},
+		"a delayed item":           {"a", app.Message{Queue: "q", Release: inbox.When{In: 5}}},
+		"an item of another queue": {"a", app.Message{Queue: "other"}},
+		"an invalid id":            {"\n", app.Message{Queue: "q"}},
 	} {
 		if got, err := h.publishOnce(test.dedupe, test.last); domain.CodeOf(err) != domain.Invalid {
 			t.Errorf("%s gave %+v, %v", name, got, err)

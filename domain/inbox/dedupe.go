@@ -1,6 +1,11 @@
 package inbox
 
-import "github.com/tundish-go/tundish/domain"
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/tundish-go/tundish/domain"
+)
 
 // DedupeTTL is how long, in seconds, a publisher's own id is remembered (PUB-3).
 const DedupeTTL = 24 * 3600
@@ -46,3 +51,10 @@ func (d Dedupe) isOf(s Scheduled) bool {
 
 // CheckDedupe returns an error if id is not a valid --dedupe id.
 func CheckDedupe(id string) error { return domain.CheckLabel("dedupe id", id) }
+
+// BatchDedupe returns the dedupe id that is recorded for a batch of size messages to which its publisher gave one id.
+// The record names only the first item, so it must match neither a single message nor a batch of another size
+// (RPC-7.3). The digest keeps the result short enough for a dedupe id.
+func BatchDedupe(id string, size int) string {
+	return fmt.Sprintf("batch:%d:%x", size, sha256.Sum256([]byte(id)))
+}

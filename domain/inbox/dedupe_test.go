@@ -35,6 +35,21 @@ func TestDedupeIDsAreBounded(t *testing.T) {
 	}
 }
 
+// Rules: RPC-7.3
+func TestBatchDedupeIsValidAndDiffersByIDAndSize(t *testing.T) {
+	longest := strings.Repeat("x", domain.MaxLabelBytes)
+	seen := map[string]bool{"a": true}
+	for _, id := range []string{"a", "b", "1a", longest} {
+		for _, size := range []int{1, 11, 10_000} {
+			recorded := BatchDedupe(id, size)
+			if err := CheckDedupe(recorded); err != nil || seen[recorded] {
+				t.Errorf("%d messages with the id %.9q get %q, which is invalid or in use: %v", size, id, recorded, err)
+			}
+			seen[recorded] = true
+		}
+	}
+}
+
 // Rules: TIME-5.2
 func TestDedupeHoldsWhileItsMessageWaits(t *testing.T) {
 	const published, due = 1_000_000, 1_000_000 + 7*DedupeTTL
