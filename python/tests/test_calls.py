@@ -155,6 +155,28 @@ def test_another_program_is_refused(tmp_path: pathlib.Path) -> None:
         tundish.open(program=str(other)).publish("q", 1)
 
 
+VERSIONS = [("0.9.0", True), ("0.14.2", True), ("0.15.0", False), ("1.0.0", False)]
+
+
+# Rules: PY-5.1
+@pytest.mark.parametrize(("version", "is_refused"), VERSIONS)
+def test_package_without_a_version_refuses_an_old_program(
+    tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch, version: str, is_refused: bool
+) -> None:
+    monkeypatch.setattr("tundish._steps.installed_version", lambda: None)
+    answers = [json.dumps({"id": 1, "result": {"version": version}}), json.dumps({"id": 2, "result": {"id": 7}})]
+    program = tmp_path / "tundish"
+    program.write_text("#!/bin/sh\n" + "".join(f"read line || exit\necho '{answer}'\n" for answer in answers))
+    program.chmod(0o755)
+
+    with tundish.open(tmp_path / "t.db", program=str(program)) as box:
+        if is_refused:
+            with pytest.raises(tundish.Error, match=f"has version {version}, but this package needs 0.15 or newer"):
+                box.publish("q", 1)
+        else:
+            assert box.publish("q", 1).id == 7
+
+
 # Rules: PY-10.1
 def test_publish_needs_no_box(path: pathlib.Path, command: Command) -> None:
     item = tundish.publish("q", {"text": "hello"}, key="chat:7", db=path)

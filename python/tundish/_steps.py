@@ -33,6 +33,7 @@ Steps = Generator["Future[Any]", Any, T]
 
 TRIES = 4  # of a call whose child ends, or that the program could not finish
 MAX_BATCH = 10_000  # items that the program takes in one call
+OLDEST_PROGRAM = (0, 15)  # an older one ignores the results of jobs, so a consumer would hang
 LARGE_BATCH = 100  # items from which one dedupe id saves more time than its extra round trips to PostgreSQL take
 
 
@@ -274,13 +275,19 @@ def find() -> str:
 
 def check(answer: dict[str, Any], program: str | None) -> None:
     """Refuse a program of another version: a package named tundish replaces ours."""
-    own = installed_version()
-    if own is None:
-        return  # the package runs from its sources
-    release = re.compile(r"\d+\.\d+")
+    own = installed_version()  # None if the package runs from its sources
     theirs = str(answer.get("version"))
-    if release.findall(own)[:1] != release.findall(theirs)[:1]:
+    if own is not None and _release(own) != _release(theirs):
         raise Error(f"{program} has version {theirs}, and tundish-go has {own}; install tundish-go again")
+    if _release(theirs) < OLDEST_PROGRAM:
+        oldest = ".".join(map(str, OLDEST_PROGRAM))
+        raise Error(f"{program} has version {theirs}, but this package needs {oldest} or newer; upgrade the program")
+
+
+def _release(version: str) -> tuple[int, ...]:
+    """Return the major and the minor number of a version, or nothing if it has none."""
+    found = re.search(r"(\d+)\.(\d+)", version)
+    return tuple(map(int, found.groups())) if found else ()
 
 
 def installed_version() -> str | None:
