@@ -6,6 +6,9 @@ import collections
 import json
 import os
 import pathlib
+import re
+import shutil
+import statistics
 import subprocess
 import sys
 from typing import Any
@@ -126,3 +129,53 @@ def test_large_batch_is_stored_once_if_its_child_is_killed(
     assert not marker.exists()
     assert items == [tundish.Item(number + 1) for number in range(LARGE_BATCH)]
     assert payloads(command) == list(range(LARGE_BATCH))
+
+
+# Whether these calls occur depends on the scheduling of threads, the use of memory, and the machine's clock.
+UNCOUNTED = "futex,restart_syscall,nanosleep,sched_yield,epoll_pwait,tgkill,rt_sigreturn,%memory,clock_gettime"
+
+
+def system_calls_of_publishes(trace: str) -> list[collections.Counter[str]]:
+    """Count the calls of each name in a trace, from the request of each publish to that of the next."""
+    publishes: list[collections.Counter[str]] = []
+    for name, arguments in re.findall(r"^\d+ +(\w+)\((.*)", trace, re.MULTILINE):
+        if name == "write" and r"\"method\":\"publish\"" in arguments:
+            publishes.append(collections.Counter())
+        if publishes:
+            publishes[-1][name] += 1
+    return publishes[:-1]  # the last one includes the exit
+
+
+# Rules: PY-3.10
+@pytest.mark.parametrize(("size", "most_disk_writes"), [(200, 24), (10_000, 36)])
+def test_publish_makes_few_system_calls(
+    tmp_path: pathlib.Path, path: pathlib.Path, size: int, most_disk_writes: int
+) -> None:
+    if b"cgo" not in subprocess.check_output([os.environ["TUNDISH_PROGRAM"], "version"], timeout=60):
+        pytest.skip("the bounds are those of the cgo build")
+    trace = tmp_path / "trace"
+    strace = ["strace", "-f", "-qq", "-s", "50", "-e", f"trace=!{UNCOUNTED}", "-o", str(trace)]
+    if not shutil.which("strace") or subprocess.run([*strace, "true"], capture_output=True, check=False).returncode:
+        pytest.skip("strace cannot run here")
+
+    code = f"""
+import sys, tundish
+with tundish.open(sys.argv[1]) as box:
+    for _ in range(30):
+        box.publish("q", "x" * {size})
+print("published")
+"""
+    # strace itself sometimes fails when the traced threads end, so its exit code says nothing.
+    done = subprocess.run([*strace, sys.executable, "-c", code, path], capture_output=True, timeout=60, check=False)
+    assert done.stdout == b"published\n", done.stderr
+    publishes = system_calls_of_publishes(trace.read_text())
+    assert len(publishes) == 29
+
+    # The median ignores a publish that was stalled, or that made a table or a checkpoint.
+    names = {name for publish in publishes for name in publish}
+    usual = collections.Counter({name: statistics.median_low(calls[name] for calls in publishes) for name in names})
+    assert usual["write"] == 2, "the request and its answer"
+    assert usual["read"] <= 2, "the request and its answer"
+    assert usual["fsync"] + usual["fdatasync"] == 1
+    assert usual["pwrite64"] <= most_disk_writes
+    assert usual.total() - usual["pwrite64"] <= 40, usual

@@ -1,0 +1,3 @@
+package rpcserver
+
+import _ "github.com/tundish-go/tundish/internal/test/isolated"
