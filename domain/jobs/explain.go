@@ -73,6 +73,8 @@ func (f Facts) explainLastAttempt() string {
 
 func explainRetry(d Delivery, attempt string) string {
 	switch {
+	case d.PostponedAgainAt != 0:
+		return "Its handler has postponed it repeatedly. That uses no attempts, so it can go on indefinitely."
 	case d.Postponed != "":
 		return "Its handler has postponed it, which does not count as an attempt."
 	case d.Attempts == 0:

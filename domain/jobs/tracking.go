@@ -86,8 +86,9 @@ type Delivery struct {
 	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
 	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
 
-	RetryingSince int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
-	Postponed     string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
+	RetryingSince    int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
+	Postponed        string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
+	PostponedAgainAt int64  `json:"-"`                        // while it is postponed, the time of the last of several postponements in a row; otherwise 0
 
 	Round    int64 `json:"-"` // from 1; it grows when the job starts afresh after a failure
 	Failures int64 `json:"-"` // in all rounds; consecutive postponements count once
@@ -255,6 +256,11 @@ func (f Facts) addFailures(d *Delivery) {
 		d.RetryingSince = round[0].At
 		if postponement, found := round.Postponement(*f.Lease); found {
 			d.Postponed = postponement.Error
+			// The record has the time of the first postponement, and the lease that of the last. A shutdown gives the job
+			// back too, but without a delay.
+			if l := f.Lease; l.Granted > postponement.At && l.Until > l.Granted {
+				d.PostponedAgainAt = l.Granted
+			}
 		}
 	}
 }

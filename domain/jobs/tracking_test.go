@@ -162,3 +162,20 @@ func TestAJobIsRetryingSinceTheFirstFailureOfItsRound(t *testing.T) {
 		t.Errorf("while it runs, got %+v", got)
 	}
 }
+
+// Rules: ACK-4.7
+func TestAJobThatIsPostponedAgainSaysSo(t *testing.T) {
+	for name, row := range map[string]struct{ granted, until, want int64 }{
+		"it was postponed once":        {30, 75, 0},
+		"it was postponed again":       {75, 120, 75},
+		"a shutdown has given it back": {75, 75, 0},
+	} {
+		facts := waitingJob()
+		facts.Lease = &inbox.Lease{Granted: row.granted, Until: row.until}
+		facts.History = inbox.History{{At: 30, Attempt: 1, Kind: inbox.Postponed, Error: "quota"}}
+		got := facts.Delivery()
+		if got.PostponedAgainAt != row.want || strings.Contains(got.Explanation, "repeatedly") != (row.want != 0) {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}

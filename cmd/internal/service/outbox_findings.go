@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -92,7 +93,8 @@ func overdueText(survey *prompts.Survey, first prompts.Group, count int64) strin
 	return text + "; no worker runs"
 }
 
-// OutboxSummary says how many prompts wait, how many agents they wait for, and what is known of the workers.
+// OutboxSummary says how many prompts wait, how many agents they wait for, whether OnDelivered fails, and what is known
+// of the workers.
 func OutboxSummary(survey *prompts.Survey) string {
 	text := humanize.Count(survey.Total, "prompt") + " undelivered."
 	if survey.Total == 0 {
@@ -100,6 +102,13 @@ func OutboxSummary(survey *prompts.Survey) string {
 	}
 	if survey.BusySessions > 0 {
 		text += " In " + humanize.Count(survey.BusySessions, "session") + ", the next one waits until the agent has finished its turn."
+	}
+	if failed := len(survey.FailedHooks); failed > 0 {
+		count := humanize.Count(int64(failed), "delivered prompt")
+		if failed >= outbox.MaxFailedHooks {
+			count = "at least " + count
+		}
+		text += " Apart from that, OnDelivered is failing for " + count + "."
 	}
 	return text + " " + workerSentence(survey)
 }
@@ -126,8 +135,20 @@ func workerSentence(survey *prompts.Survey) string {
 // GroupTitle names a group of troubled prompts, as in "billing: failed (3 prompts)".
 func GroupTitle(g prompts.Group) string {
 	unit := "prompt"
-	if g.State == prompts.SessionFull {
+	switch g.State {
+	case prompts.SessionFull:
 		unit = "session"
+	case prompts.CallbackFailing:
+		unit = "delivered prompt"
 	}
-	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State.Word(), humanize.Count(g.Count, unit))
+
+	count := humanize.Count(g.Count, unit)
+	if g.Behind > 0 {
+		pronoun := "them"
+		if g.Count == 1 {
+			pronoun = "it"
+		}
+		count += fmt.Sprintf(", with %d more waiting behind %s", g.Behind, pronoun)
+	}
+	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State.Word(), count)
 }

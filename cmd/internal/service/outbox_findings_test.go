@@ -24,6 +24,20 @@ func TestSummarySaysWhatAHeartbeatMeans(t *testing.T) {
 	}
 }
 
+// Rules: OUT-7.14
+func TestDeliveredPromptsAreCountedApart(t *testing.T) {
+	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
+	hook := outbox.FailedHook{Workspace: "chat", DeliveredAt: now}
+	survey := prompts.NewSurvey(prompts.Facts{Now: now, WorkerAt: now, FailedHooks: []outbox.FailedHook{hook, hook}})
+	const want = "No prompts are waiting. Apart from that, OnDelivered is failing for 2 delivered prompts. A worker was seen just now."
+	if got := OutboxSummary(survey); got != want {
+		t.Errorf("the summary is %q", got)
+	}
+	if got := GroupTitle(survey.Groups()[0]); got != "chat: callback failing (2 delivered prompts)" {
+		t.Errorf("the title is %q", got)
+	}
+}
+
 // Rules: OUT-22.12
 func TestSummarySaysThatTheLastWorkerHasExited(t *testing.T) {
 	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)

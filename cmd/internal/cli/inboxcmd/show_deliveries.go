@@ -61,7 +61,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Internal, item a
 		env.Print("\n%s\n", env.Bold(d.Subscription+": "+d.State.Word()))
 		env.PrintParagraph("  ", d.Explanation)
 		env.PrintFields("  ", deliveryFields(env, d))
-		printHistory(env, item.History.In(d.Subscription))
+		printHistory(env, item.History.In(d.Subscription), d.PostponedAgainAt)
 		if d.Resume != "" {
 			env.Print("  To resume: %s\n", domain.Escape(d.Resume))
 		}
@@ -83,6 +83,9 @@ const maxShownFilterBytes = 200
 func deliveryFields(env *cli.Env, d jobs.Delivery) (fields cli.Fields) {
 	if since := cmp.Or(d.RetryingSince, d.At); since != 0 {
 		fields.Add("Since", env.LocalTime(since))
+	}
+	if d.PostponedAgainAt != 0 {
+		fields.Add("Last run", env.LocalTime(d.PostponedAgainAt))
 	}
 	if d.Until != 0 {
 		fields.Add("Until", env.LocalTime(d.Until))

@@ -11,15 +11,21 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// printHistory prints a job's failures in one subscription for a person (ACK-4.8).
-func printHistory(env *cli.Env, history inbox.History) {
+// printHistory prints a job's failures in one subscription for a person (ACK-4.8). Unless postponedAgainAt is 0, the last
+// failure stands for several postponements, the latest at that time.
+func printHistory(env *cli.Env, history inbox.History, postponedAgainAt int64) {
 	if len(history) == 0 {
 		return
 	}
 	env.Print("  History:\n")
 	now := env.Clock.Now().Local()
 	for i, f := range history {
-		heading := fmt.Sprintf("%s, attempt %d: %s", humanize.Clock(f.At, now), f.Attempt, f.Kind.Word())
+		isLast := i == len(history)-1
+		when, what := humanize.Clock(f.At, now), f.Kind.Word()
+		if isLast && postponedAgainAt != 0 {
+			when, what = when+" to "+humanize.Clock(postponedAgainAt, now), what+" repeatedly"
+		}
+		heading := fmt.Sprintf("%s, attempt %d: %s", when, f.Attempt, what)
 		if f.Owner != "" {
 			heading += " (" + f.Owner + ")"
 		}
@@ -28,7 +34,6 @@ func printHistory(env *cli.Env, history inbox.History) {
 			env.PrintParagraph("      ", humanize.OneLine(f.Error, len(f.Error)))
 		}
 
-		isLast := i == len(history)-1
 		if !isLast && history[i+1].Number > f.Number+1 {
 			env.Print("    (%s not kept)\n", humanize.Count(history[i+1].Number-f.Number-1, "failure"))
 		}

@@ -196,11 +196,11 @@ func withRemarksOnUnread(t cli.Table, remarks []string) cli.Table {
 	return t
 }
 
-// leaseTable lists the leases and the parked items.
+// leaseTable lists the jobs that are running, waiting for a retry, or dead.
 func leaseTable(subs []app.SubscriptionStatus, now time.Time) cli.Table {
-	t := cli.Table{Head: []string{"ITEM", "SUBSCRIPTION", "LEASED TO", "UNTIL", "ATTEMPTS"}}
-	add := func(l inbox.Lease, who, until string) {
-		t.Rows = append(t.Rows, []string{number(l.Item), l.Subscription, who, until, number(l.Attempts)})
+	t := cli.Table{Head: []string{"ITEM", "SUBSCRIPTION", "STATE", "ATTEMPTS", "LEASED TO"}}
+	add := func(l inbox.Lease, state, holder string) {
+		t.Rows = append(t.Rows, []string{number(l.Item), l.Subscription, state, number(l.Attempts), holder})
 	}
 	more := func(sub app.SubscriptionStatus, all int64, listed int, what string) {
 		if left := all - int64(listed); left > 0 {
@@ -210,11 +210,15 @@ func leaseTable(subs []app.SubscriptionStatus, now time.Time) cli.Table {
 
 	for _, sub := range subs {
 		for _, l := range sub.Leases {
-			add(l, l.Owner, humanize.Clock(l.Until, now))
+			state := "leased until "
+			if l.Owner == "" {
+				state = "retrying at "
+			}
+			add(l, state+humanize.Clock(l.Until, now), l.Owner)
 		}
 		more(sub, sub.Leased, len(sub.Leases), "leases")
 		for _, l := range sub.ParkedItems {
-			add(l, "", "dead since "+humanize.Clock(l.Until, now))
+			add(l, "dead since "+humanize.Clock(l.Until, now), "")
 		}
 		more(sub, sub.Parked, len(sub.ParkedItems), "dead")
 	}

@@ -12,9 +12,10 @@ func TestOnlyAWaitingPromptNamesWhatHoldsItBack(t *testing.T) {
 	const (
 		certain   = "it waits for the earlier prompt first of its session"
 		uncertain = certain + ", unless its worker lets it overtake"
+		failed    = ". That prompt has failed: too large"
 	)
 	afterFailure := func(session string) change {
-		return behind(outbox.Entry{SessionID: session, Status: outbox.StatusError, AttemptNo: 1, AcceptedAt: now})
+		return behind(outbox.Entry{SessionID: session, Status: outbox.StatusError, AttemptNo: 1, AcceptedAt: now, LastError: "too large"})
 	}
 	untried := behind(outbox.Entry{Status: outbox.StatusPending, AcceptedAt: now})
 	blocked := func(c *scene) { c.e.BlockedBy = "first" }
@@ -25,14 +26,15 @@ func TestOnlyAWaitingPromptNamesWhatHoldsItBack(t *testing.T) {
 		changes []change
 		want    string
 	}{
-		{"it follows a failed prompt in strict order", []change{strict, afterFailure("s")}, certain},
+		{"it follows a failed prompt in strict order", []change{strict, afterFailure("s")}, certain + failed},
+		{"the first is only waiting", []change{strict, untried}, certain},
 		{"the order is not strict", []change{afterFailure("s")}, ""},
 		{"it is the first of its session", []change{strict, afterFailure("other")}, ""},
 		{"it names its blocker itself", []change{blocked}, certain},
 		{"its workspace is paused", []change{strict, afterFailure("s"), held("by hand")}, "by hand"},
 		{"it has failed too", []change{strict, afterFailure("s"), status(outbox.StatusError)}, ""},
-		{"only the worker knows the order", []change{unconfigured, afterFailure("s")}, uncertain},
-		{"that worker has stopped", []change{unconfigured, afterFailure("s"), exited(1)}, uncertain},
+		{"only the worker knows the order", []change{unconfigured, afterFailure("s")}, uncertain + failed},
+		{"that worker has stopped", []change{unconfigured, afterFailure("s"), exited(1)}, uncertain + failed},
 		{"it has already overtaken", []change{unconfigured, afterFailure("s"), wasSent}, ""},
 		{"no worker has tried the first", []change{unconfigured, untried}, ""},
 	} {
@@ -44,6 +46,31 @@ func TestOnlyAWaitingPromptNamesWhatHoldsItBack(t *testing.T) {
 		if got := survey.Explain(entry); strings.Contains(got, "prompt first") != isBehind {
 			t.Errorf("%s: the explanation is %q", row.name, got)
 		}
+
+		var wantCommands string
+		var wantBehind, behind int64
+		if strings.HasSuffix(row.want, failed) {
+			wantCommands, wantBehind = "retry first; dismiss first", 1
+		}
+		for _, group := range survey.Groups() {
+			behind += group.Behind
+		}
+		commands, hasError := commandsOf(Diagnosis{Steps: survey.BlockerSteps(entry)}), strings.Contains(survey.Explain(entry), failed)
+		if commands != wantCommands || behind != wantBehind || hasError != (wantBehind > 0) {
+			t.Errorf("%s: %d wait behind a failure, with the commands %q and the explanation %q", row.name, behind, commands, survey.Explain(entry))
+		}
+	}
+}
+
+// Rules: OUT-22.3, OUT-22.13
+func TestAdviceForABlockerThatMayHaveArrivedWarnsOfASecondCopy(t *testing.T) {
+	survey, entry := stage(strict, behind(outbox.Entry{Status: outbox.StatusError, Unknown: true, Reason: outbox.ReasonNoVerifier}))
+	steps := survey.BlockerSteps(entry)
+	if got := commandsOf(Diagnosis{Steps: steps}); got != "dismiss first; retry first --resend" || !strings.Contains(steps[1].Text, "twice") {
+		t.Errorf("the steps are %+v", steps)
+	}
+	if cause := survey.Diagnose(entry).Cause; !strings.Contains(cause, "may or may not have arrived") {
+		t.Errorf("the cause is %q", cause)
 	}
 }
 

@@ -26,9 +26,10 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 		return e.Reason
 	case Delivered, Dismissed, Sending:
 		return ""
-	case Queued, NoWorker, NoRoute, Overdue:
+	}
+	if state.canWaitBehind() {
 		if wait := s.waitBehind(e); wait.earlierID != "" {
-			return "it " + wait.describe(ShortID(wait.earlierID))
+			return wait.cause()
 		}
 	}
 	if outbox.HasTurnMark(e) { // its Reason is only that it waits, which is not why it is in this state

@@ -43,11 +43,11 @@ func (s *Survey) explainWait(e outbox.Entry) string {
 	case e.Sending():
 		return "A worker has begun to send it, and has stored no outcome yet."
 	case wait.isCertain:
-		return "It waits for the prompt " + wait.earlierID + "."
+		return "It waits for the prompt " + wait.earlierID + "." + wait.explainBlocker()
 	case isLeased && e.Status == outbox.StatusPending:
 		return "It waits until the session's running send has ended."
 	case wait.earlierID != "":
-		return "It " + wait.describe(wait.earlierID) + "."
+		return "It " + wait.describe(wait.earlierID) + "." + wait.explainBlocker()
 	case e.Status == outbox.StatusVerifying:
 		text = "A worker must find out whether its last send arrived."
 	case e.NextAttemptAt.After(s.Now):

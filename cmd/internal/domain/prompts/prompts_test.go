@@ -145,8 +145,7 @@ func TestEachSituationHasItsTroubleAndCommand(t *testing.T) {
 		"verifying":                {with{verifying, unknown}, Verifying, Fine, ""},
 		"inconclusive":             {with{verifying, unknown, inconclusive(9)}, Unconfirmed, Passing, ""},
 		"often inconclusive":       {with{verifying, unknown, inconclusive(10)}, Unconfirmed, Stuck, ""},
-		"failed":                   {with{inError, held("")}, Failed, Stuck, "retry --all w"},
-		"dashed name":              {with{inError, func(c *scene) { c.e.WorkspaceID = "-1" }}, Failed, Stuck, "retry --all -- -1"},
+		"failed":                   {with{inError, held("")}, Failed, Stuck, "retry 71224be8; dismiss 71224be8"},
 		"no verifier":              {with{inError, unknown, noVerifier}, MayHaveArrived, Stuck, decide},
 		"unverifiable":             {with{inError, unknown}, MayHaveArrived, Stuck, decide + "; retry 71224be8"},
 		"just killed":              {with{sending, seen(79), leased("s", testID, 79)}, WorkerLost, Passing, "run"},
@@ -227,6 +226,17 @@ func TestCommonTroubleHidesNoOther(t *testing.T) {
 	s.Add(outbox.Entry{WorkspaceID: "w0", SessionID: "s", Status: outbox.StatusError})
 	if got := picked(); strings.Contains(got, "full") {
 		t.Errorf("the default cap is evidently not in force, but: %s", got)
+	}
+}
+
+// Rules: OUT-22.5
+func TestOnlySeveralFailedPromptsAreRetriedTogether(t *testing.T) {
+	s, _ := stage()
+	for _, want := range []string{"retry 71224be8; dismiss 71224be8", "retry --all -- -1; list -- -1"} {
+		s.Add(outbox.Entry{ID: testID, WorkspaceID: "-1", Status: outbox.StatusError, AcceptedAt: now})
+		if got := commandsOf(s.Groups()[0].Diagnosis); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

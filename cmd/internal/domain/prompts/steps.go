@@ -36,9 +36,9 @@ func (s *Survey) stepsFor(e outbox.Entry, state State) []Step {
 	case Unreadable:
 		return []Step{step("Its record is damaged, so it cannot be sent. To delete it:", "dismiss", e.ID)}
 	case Failed:
-		return []Step{step("The worker has given up. Fix the cause, and then run:", "retry", "--all").withNames(e.WorkspaceID)}
+		return failureSteps("the prompt", e.ID)
 	case MayHaveArrived:
-		return decisionSteps(e)
+		return decisionSteps("the prompt", e)
 	case Parked, ParkedInDoubt:
 		return unparkSteps(e.WorkspaceID, state == ParkedInDoubt || s.HasParkedInDoubt(e.WorkspaceID))
 	case WorkerLost:
@@ -81,11 +81,27 @@ func times(n int) string {
 	return fmt.Sprintf("%d times", n)
 }
 
-// decisionSteps is for a prompt of which only a person can tell whether it has arrived.
-func decisionSteps(e outbox.Entry) []Step {
+// failureSteps is for one failed prompt, which the steps call by name.
+func failureSteps(name, id string) []Step {
+	return []Step{
+		step("The worker has given up on "+name+". Fix the cause, and then run:", "retry", ShortID(id)),
+		step("If it would only fail again, delete it instead:", "dismiss", ShortID(id)),
+	}
+}
+
+// manyFailuresSteps is for several failed prompts of a workspace.
+func manyFailuresSteps(workspace string) []Step {
+	return []Step{
+		step("The worker has given up. Fix the cause, and then run:", "retry", "--all").withNames(workspace),
+		step("If some would only fail again, first delete those with outbox dismiss. To see their ids:", "list").withNames(workspace),
+	}
+}
+
+// decisionSteps is for a prompt of which only a person can tell whether it has arrived. The steps call it by name.
+func decisionSteps(name string, e outbox.Entry) []Step {
 	id := ShortID(e.ID)
 	steps := []Step{
-		step("Look for the prompt in the session "+e.SessionID+". If it is there:", "dismiss", id),
+		step("Look for "+name+" in the session "+e.SessionID+". If it is there:", "dismiss", id),
 		step("If it is not, resend it. Should you have missed it, it arrives twice:", "retry", id, "--resend"),
 	}
 	if e.Reason != outbox.ReasonNoVerifier {

@@ -49,8 +49,9 @@ type session struct {
 	prompts        int
 	firstID        string
 	isFirstOverdue bool
-	wasTried       bool // a worker has sent its first prompt
-	awaitsTurn     bool // its first prompt waits for a turn to end
+	wasTried       bool     // a worker has sent its first prompt
+	awaitsTurn     bool     // its first prompt waits for a turn to end
+	givenUp        *givenUp // nil unless the worker has given up on its first prompt
 }
 
 type groupKey struct {
@@ -63,6 +64,7 @@ type Group struct {
 	Diagnosis              // of Example
 	Example   outbox.Entry // one of the most urgent (see addToGroup); only its lane is set if the group is not about one prompt
 	Count     int64        // prompts; for SessionFull, sessions
+	Behind    int64        // the further prompts that wait behind these, if the worker has given up on these
 	OldestAt  time.Time    // when the first of the prompts was accepted
 	DueSince  time.Time    // of Example
 
@@ -134,8 +136,16 @@ func (s *Survey) Add(e outbox.Entry) {
 	if e.Status == outbox.StatusError {
 		s.lastErrors = append(s.lastErrors[max(0, len(s.lastErrors)-MaxNewestErrors):], e.Seq)
 	}
-	if state, urgency := s.judge(e); urgency != Fine {
+	state, urgency := s.judge(e)
+	if urgency != Fine {
 		s.addToGroup(e, state, urgency)
+	}
+	switch {
+	case !isKnown && state.IsGivenUp():
+		lane.givenUp = &givenUp{state, s.causeOf(e, state), e.Reason}
+		s.sessions[e.Lane()] = lane
+	case lane.givenUp != nil && state.canWaitBehind() && s.waitBehind(e).givenUp != nil:
+		s.groups[groupKey{e.WorkspaceID, lane.givenUp.state}].Behind++
 	}
 	if lane.prompts == s.Config.Cap {
 		s.addToGroup(outbox.Entry{WorkspaceID: e.WorkspaceID, SessionID: e.SessionID}, SessionFull, Notable)
@@ -195,6 +205,9 @@ func (s *Survey) Groups() []Group {
 		switch {
 		case group.State != SessionFull:
 			group.Diagnosis = s.Diagnose(group.Example)
+			if group.State == Failed && group.Count > 1 {
+				group.Steps = manyFailuresSteps(group.Example.WorkspaceID)
+			}
 			group.Steps = slices.Concat(lookupSteps(group), s.oldFailureSteps(group), group.Steps)
 		case isCapUnknown:
 			continue
