@@ -99,7 +99,7 @@ func TestUnparkStartsANewRound(t *testing.T) {
 		h.publish("q", "1")
 		h.leaseAndNack("first")
 		h.leaseAndNack("")
-		h.equal("after a nack without a reason", h.fate(1), "2 parked")
+		h.equal("after a nack without a reason", h.fate(1), "2 parked: "+inbox.NoReasonText)
 
 		_, err := h.Unpark(h.Context(), app.Unpark{Subscription: "s", Items: []int64{1}})
 		h.must(err)

@@ -51,6 +51,9 @@ func (k FailureKind) Word() string {
 // LostLeaseText is the Error of a failure of the kind [LeaseLost].
 const LostLeaseText = "the lease ended without a result"
 
+// NoReasonText is the last error of a dead job whose last attempt was given back without a reason.
+const NoReasonText = "it was given back without a reason"
+
 // RecentFailures is how many of its latest failures a history keeps.
 const RecentFailures = 4
 

@@ -29,7 +29,8 @@ func (h History) OfAttempt(l Lease) (_ Failure, found bool) {
 // death, and never the error of an earlier attempt, unless the job died before lost leases were recorded (ACK-4.6).
 func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
 	if cause, isRecorded := h.OfAttempt(l); isDead && isRecorded {
-		return cause, cause.Error != ""
+		cause.Error = cmp.Or(cause.Error, NoReasonText)
+		return cause, true
 	}
 	return h.latest(l, func(f Failure) bool { return f.Kind == FailedWithError && f.Error != "" })
 }

@@ -36,7 +36,7 @@ func TestWhichFailureIsTheLastError(t *testing.T) {
 		"the current round":              {events: "e e", attempts: 3, want: 3},
 		"dead of an error":               {events: "le", attempts: 2, isDead: true, want: 2},
 		"dead of a lost lease":           {events: "ell", attempts: 3, isDead: true, want: 3},
-		"dead without a reason":          {events: "ee", silent: 2, attempts: 2, isDead: true},
+		"dead without a reason":          {events: "ee", silent: 2, attempts: 2, isDead: true, want: 2},
 		"dead without a record":          {events: "e", attempts: 3, isDead: true, want: 1},
 		"a postponement kills nothing":   {events: "ep", attempts: 2, isDead: true, want: 1},
 		"dead in an earlier round":       {events: "l ", attempts: 1, isDead: true},

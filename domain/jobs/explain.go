@@ -65,8 +65,6 @@ func (f Facts) explainLastAttempt() string {
 		return " There is no record of how that attempt ended."
 	case cause.Kind == inbox.LeaseLost:
 		return " " + cause.Owner + " neither acked it nor gave it back, so that worker may have crashed."
-	case cause.Error == "":
-		return " It was given back without a reason."
 	}
 	return ""
 }

@@ -134,7 +134,7 @@ func TestADeadJobNamesTheCauseOfItsDeath(t *testing.T) {
 	}{
 		"an error":     {inbox.Failure{Attempt: 3, Kind: inbox.FailedWithError, Error: "no disk"}, "was its last.", "no disk"},
 		"a lost lease": {inbox.Failure{Attempt: 3, Kind: inbox.LeaseLost, Owner: "ann", Error: "lost"}, "may have crashed.", "lost"},
-		"no reason":    {inbox.Failure{Attempt: 3, Kind: inbox.FailedWithError}, "given back without a reason.", ""},
+		"no reason":    {inbox.Failure{Attempt: 3, Kind: inbox.FailedWithError}, "was its last.", inbox.NoReasonText},
 		"no record":    {old, "no record of how that attempt ended.", "in attempt 1: smtp: 421"},
 	} {
 		facts := waitingJob()

@@ -103,7 +103,7 @@ func (l *itemList) add(ctx context.Context, request app.List) (oldest, count int
 	err = l.in.List(ctx, request, func(item app.ItemView) error {
 		oldest, count = cmp.Or(oldest, item.ID), count+1
 		if !l.isTable && !l.env.JSON { // scripts compare this output
-			return l.env.PrintRaw(withoutLostLeases(item).JSON())
+			return l.env.PrintRaw(withGivenReasons(item).JSON())
 		}
 		l.pending, l.pendingBytes = append(l.pending, item), l.pendingBytes+len(item.Payload)
 		if len(l.pending) < maxPendingItems && l.pendingBytes < maxPendingBytes {

@@ -89,7 +89,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Internal, item app.Job)
 			return err
 		}
 	} else {
-		item = app.Job{ItemView: withoutLostLeases(item.ItemView)}
+		item = app.Job{ItemView: withGivenReasons(item.ItemView)}
 	}
 
 	object := withDeliveries(item.JSON(), deliveries)

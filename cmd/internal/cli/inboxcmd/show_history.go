@@ -53,9 +53,11 @@ func printHistoryLines(env *cli.Env, history inbox.History) error {
 	return nil
 }
 
-// withoutLostLeases returns an item as a pipe gets it without --json. Scripts compare that output, whose failures have
+// withGivenReasons returns an item as a pipe gets it without --json. Scripts compare that output, whose failures have
 // only the reasons that workers gave (ACK-4.6).
-func withoutLostLeases(item app.ItemView) app.ItemView {
-	item.Failures = slices.DeleteFunc(slices.Clone(item.Failures), func(f inbox.Failure) bool { return f.Kind == inbox.LeaseLost })
+func withGivenReasons(item app.ItemView) app.ItemView {
+	item.Failures = slices.DeleteFunc(slices.Clone(item.Failures), func(f inbox.Failure) bool {
+		return f.Kind == inbox.LeaseLost || f.Error == inbox.NoReasonText
+	})
 	return item
 }
