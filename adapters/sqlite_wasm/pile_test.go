@@ -83,8 +83,8 @@ func storePile(tx storage.Writer, lease inbox.Lease, size int, now int64) error 
 	return errors.Join(err, tx.PutProgress(sub))
 }
 
-// stepsBesidePile publishes two jobs behind a pile. A pull takes one job, and a worker takes
-// another. It returns the steps of their statements.
+// stepsBesidePile publishes two jobs behind a pile. A hook finds that its subscriber has no room, a
+// pull takes one job, and a worker takes another. It returns the steps of their statements.
 func stepsBesidePile(t *testing.T, lease inbox.Lease, size int, now int64) map[string]int {
 	t.Helper()
 	must := func(_ any, err error) {
@@ -119,13 +119,14 @@ func stepsBesidePile(t *testing.T, lease inbox.Lease, size int, now int64) map[s
 	job := app.Message{Queue: "q", Payload: []byte("1")}
 	must(in.Publish(ctx, job))
 	must(in.Publish(ctx, job))
+	must(in.Pull(ctx, app.Pull{Subscription: "s", Subscriber: "worker", Control: app.PullControl{CountsLeases: true}}, io.Discard))
 	must(in.Pull(ctx, app.Pull{Subscription: "s", Subscriber: "worker", Limit: 1, Whole: func(item inbox.Item) { pulled = item.ID }}, io.Discard))
 	must(in.Ack(ctx, app.Ack{Item: pulled, Subscriber: "worker"}))
 	must(nil, in.Consume(ctx, app.Consumer{Subscription: "s"}, func(context.Context, app.Delivery) error { stop(); return nil }))
 	return steps.take()
 }
 
-// Rules: STO-13.1
+// Rules: STO-13.1, JOB-1.7
 func TestNoStatementOfAJobGrowsWithAPileOfLeases(t *testing.T) {
 	const small, large = 1500, 3000
 	now := time.Now().Unix()

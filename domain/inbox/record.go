@@ -64,6 +64,10 @@ type Binding struct {
 	// filter; older items are still unchecked (PULL-14). Under latest per key, the range says
 	// nothing about items whose key differs from the key of item Position+1 (SEL-1).
 	Judged Span
+	// CountsLeases says that the last pull to find jobs counted the subscriber's leases toward the
+	// limit, so that a wait can predict the next pull (JOB-1.8). Every such pull sets it again, so
+	// exports leave it out.
+	CountsLeases bool
 }
 
 // BoundSubscription is a binding with its subscription, and the id of the newest item in the

@@ -72,7 +72,7 @@ func bind(subscription, subscriber string) inbox.Binding {
 	return inbox.Binding{
 		Subscription: subscription, Subscriber: subscriber, Position: 4, NextAt: noon + 5, LastPull: 6,
 		Unreported: inbox.Counts{Dropped: 7, Errors: 8, Parked: 9}, LastError: "ten\n\"eleven\"",
-		Judged: inbox.Span{After: 12, Through: 13},
+		Judged: inbox.Span{After: 12, Through: 13}, CountsLeases: true,
 	}
 }
 

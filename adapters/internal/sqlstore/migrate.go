@@ -111,7 +111,7 @@ func (t *tx) requireAllTables() error {
 	return err
 }
 
-// migrateToNextVersion runs the next version's files for the parts that exist, and then converts the rows that
+// migrateToNextVersion runs the next version's files for the parts that exist, and then converts what
 // SQL cannot.
 func (t *tx) migrateToNextVersion() error {
 	t.version++
@@ -120,8 +120,11 @@ func (t *tx) migrateToNextVersion() error {
 			return err
 		}
 	}
-	if t.version == stateTableVersion {
-		return inbox.UpgradeStates(t)
+	if t.version != stateTableVersion {
+		return nil
 	}
-	return nil
+	if err := inbox.UpgradeAttemptsIndex(t); err != nil {
+		return err
+	}
+	return inbox.UpgradeStates(t)
 }

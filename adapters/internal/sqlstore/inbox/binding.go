@@ -3,12 +3,13 @@ package inbox
 import "github.com/tundish-go/tundish/domain/inbox"
 
 const bindingColumns = `s.name, b.subscriber, b.position, b.next_ms / 1000, b.last_pull,
-  b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through`
+  b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through, b.counts_leases`
 
 func bindingDest(b *inbox.Binding) []any {
 	return []any{
 		&b.Subscription, &b.Subscriber, &b.Position, &b.NextAt, &b.LastPull,
 		&b.Unreported.Dropped, &b.Unreported.Errors, &b.Unreported.Parked, &b.LastError, &b.Judged.After, &b.Judged.Through,
+		&b.CountsLeases,
 	}
 }
 
@@ -56,15 +57,15 @@ func (r Reader) Bindings(subscription string) (bindings []inbox.Binding, err err
 func (w Writer) PutBinding(b inbox.Binding) error {
 	n, err := w.tx.Exec(`
 INSERT INTO binding (subscription_id, subscriber, position, next_ms, last_pull,
-  dropped, errors, parked, last_error, judged_after, judged_through)
-SELECT id, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? FROM subscription WHERE name = ?
+  dropped, errors, parked, last_error, judged_after, judged_through, counts_leases)
+SELECT id, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? FROM subscription WHERE name = ?
 ON CONFLICT (subscription_id, subscriber) DO UPDATE SET position = excluded.position,
   next_ms = excluded.next_ms, last_pull = excluded.last_pull, dropped = excluded.dropped,
   errors = excluded.errors, parked = excluded.parked, last_error = excluded.last_error,
-  judged_after = excluded.judged_after, judged_through = excluded.judged_through`,
+  judged_after = excluded.judged_after, judged_through = excluded.judged_through, counts_leases = excluded.counts_leases`,
 		b.Subscriber, b.Position, toMS(b.NextAt), b.LastPull,
 		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, b.LastError,
-		b.Judged.After, b.Judged.Through, b.Subscription)
+		b.Judged.After, b.Judged.Through, b.CountsLeases, b.Subscription)
 	return requireSubscription(n, err, b.Subscription)
 }
 

@@ -10,3 +10,6 @@ CREATE TABLE tundish_state (
 ) STRICT;
 
 ALTER TABLE subscription ADD paused INTEGER NOT NULL DEFAULT 0;
+
+-- See inbox.Binding.
+ALTER TABLE binding ADD counts_leases INTEGER NOT NULL DEFAULT 0;

@@ -94,6 +94,7 @@ func migratedSchema2(t *testing.T) string {
 	p := NewPlace(t, nil)
 	writeSchema2(t, p.path)
 	p.raw(t, "ALTER TABLE subscription ADD paused INTEGER NOT NULL DEFAULT 0")
+	p.raw(t, "ALTER TABLE binding ADD counts_leases INTEGER NOT NULL DEFAULT 0")
 	return dumpInbox(t, p.path)
 }
 

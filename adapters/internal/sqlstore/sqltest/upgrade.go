@@ -23,6 +23,7 @@ import (
 func testUpgrade(t *testing.T, opener Opener) {
 	for version, parts := range map[int64]string{2: "failures", 3: "outbox failures", 4: "outbox times failures", 5: "outbox times lines failures"} {
 		p := oldSchemaPlace(t, opener, version)
+		p.raw(t, "CREATE INDEX lease_attempted ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts <> 0")
 		before, kept := p.dumpAll(t), p.oldCopy(version)
 		var told notices
 		store := p.store(t, told.options())
@@ -33,6 +34,7 @@ func testUpgrade(t *testing.T, opener Opener) {
 		same(t, "the version", p.version(t), latestVersion())
 		same(t, "the parts", partsOf(t, p.path), parts)
 		same(t, "the counters", p.ask(t, "SELECT group_concat(name || '=' || value) FROM counter"), "delivery:ann=7,states=8")
+		same(t, "the index's last column", p.ask(t, "SELECT name FROM pragma_index_info('lease_attempted') ORDER BY seqno DESC LIMIT 1"), "owner")
 		same(t, "the copy", kept.dumpAll(t), before)
 		if !hasMode(t, kept.path, 0o600) {
 			t.Errorf("the copy has mode %v", mode(t, kept.path))

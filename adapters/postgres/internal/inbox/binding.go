@@ -8,12 +8,13 @@ import (
 )
 
 const bindingColumns = `b.subscription, b.subscriber, b.position, b.next_at, b.last_pull,
-  b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through`
+  b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through, b.counts_leases`
 
 // boundColumns are the results of the SQL function tundish_bindings that a [boundRow] receives. Queries name them, so
 // that a later schema can add one.
 const boundColumns = `name, queue, rules, paused, scan, dropped, errors, parked, last_error,
-  subscription, subscriber, position, next_at, last_pull, b_dropped, b_errors, b_parked, b_last_error, judged_after, judged_through, newest`
+  subscription, subscriber, position, next_at, last_pull, b_dropped, b_errors, b_parked, b_last_error, judged_after, judged_through,
+  counts_leases, newest`
 
 // allBindings selects the same columns without that function.
 const allBindings = `
@@ -25,6 +26,7 @@ func bindingDest(b *inbox.Binding) []any {
 	return []any{
 		&b.Subscription, &b.Subscriber, &b.Position, &b.NextAt, &b.LastPull,
 		&b.Unreported.Dropped, &b.Unreported.Errors, &b.Unreported.Parked, &b.LastError, &b.Judged.After, &b.Judged.Through,
+		&b.CountsLeases,
 	}
 }
 
@@ -91,7 +93,8 @@ func (r Reader) Bindings(subscription string) ([]inbox.Binding, error) {
 func (w Writer) PutBinding(b inbox.Binding) error {
 	return w.tx.Call("tundish_put_binding",
 		b.Subscription, b.Subscriber, b.Position, b.NextAt, b.LastPull,
-		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, db.Storable(b.LastError), b.Judged.After, b.Judged.Through)
+		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, db.Storable(b.LastError), b.Judged.After, b.Judged.Through,
+		b.CountsLeases)
 }
 
 // RemoveBinding implements [storage.BindingWriter].

@@ -38,6 +38,20 @@ func (c *conditions) add(condition string, values ...any) {
 const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
   AND (until <= %s OR granted > %s) IS TRUE ORDER BY attempts`
 
+// attemptedLeasesSQL selects an owner's leases in a subscription that are not parked, and have at
+// least a given number of attempts. It jumps from one number of attempts to the next in the index
+// on attempts, and looks the owner up in each, so that it reads none of the leases that wait for a
+// retry. Its parameters are the subscription, the number and the owner.
+const attemptedLeasesSQL = `WITH RECURSIVE tried (number) AS (
+    SELECT $2::bigint - 1
+    UNION ALL
+    SELECT (SELECT attempts FROM lease WHERE subscription = $1 AND NOT parked AND attempts > 0 AND attempts > number ORDER BY attempts LIMIT 1)
+    FROM tried WHERE number IS NOT NULL)
+  SELECT owned.ctid FROM tried, LATERAL (
+    SELECT ctid FROM lease WHERE subscription = $1 AND NOT parked AND attempts > 0 AND attempts = ANY(ARRAY[number]) AND owner = $3
+    ORDER BY attempts) AS owned
+  WHERE number >= $2`
+
 // leaseConditions returns the WHERE clause for the leases of a subscription that q selects.
 func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
@@ -45,6 +59,13 @@ func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	if q.WantsExhausted() && !hasOtherConditions {
 		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhaustedLeasesSQL, "$%d", "$%d", "$%d", "$%d")+"))",
 			subscription, q.MinAttempts, q.Ended.UntilAtMost, q.Ended.GrantedAfter)
+		return c
+	}
+
+	wantsAttempted := q == storage.LeaseQuery{State: storage.OpenLease, Owner: q.Owner, MinAttempts: q.MinAttempts}
+	if wantsAttempted && q.Owner != "" && q.MinAttempts > 0 {
+		c.add("ctid = ANY(ARRAY(" + attemptedLeasesSQL + "))")
+		c.args = []any{subscription, q.MinAttempts, q.Owner}
 		return c
 	}
 

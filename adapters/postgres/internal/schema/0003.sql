@@ -115,6 +115,8 @@ ALTER TABLE tundish
 
 ALTER TABLE subscription ADD paused boolean NOT NULL DEFAULT false;
 
+ALTER TABLE binding ADD counts_leases boolean NOT NULL DEFAULT false;
+
 ALTER TABLE outbox_entry
   ADD turn_wait_ms   bigint,                         -- when the prompt began to wait for its agent's turn to end
   ADD same_text_sent boolean NOT NULL DEFAULT false, -- a prompt with the same text was sent while this one was unresolved
@@ -324,12 +326,13 @@ DECLARE
   _lowest_start constant bigint := 8725724278030336; -- 2^53 - 2^48
   _unfinished regclass;
 BEGIN
-  -- An interrupted prepare may have left an index that is invalid, or still has its temporary name.
+  -- An interrupted prepare may have left an index that is invalid, or still has its temporary name. The index on
+  -- attempts is rebuilt in any case, because it lacked the owner.
   FOR _unfinished IN
     SELECT indexrelid FROM pg_index JOIN pg_class ON oid = indexrelid
     WHERE indrelid IN ('lease'::regclass, 'scheduled'::regclass, 'item'::regclass, 'outbox_entry'::regclass)
       AND relname ~ '^(open_lease_(until|granted|attempts)|scheduled_(key|by_queue)|item_expires_by_queue|outbox_entry_ready)(_unfinished)?$'
-      AND (NOT indisvalid OR relname LIKE '%unfinished')
+      AND (NOT indisvalid OR relname LIKE '%unfinished' OR relname = 'open_lease_attempts')
   LOOP
     EXECUTE format('DROP INDEX %s', _unfinished);
   END LOOP;
@@ -342,9 +345,7 @@ BEGIN
   IF NOT EXISTS (SELECT FROM pg_index WHERE (indexrelid, indrelid) = (to_regclass('open_lease_granted'), 'lease'::regclass)) THEN
     CREATE INDEX open_lease_granted ON lease (subscription, granted) WHERE NOT parked AND granted IS NOT NULL;
   END IF;
-  IF NOT EXISTS (SELECT FROM pg_index WHERE (indexrelid, indrelid) = (to_regclass('open_lease_attempts'), 'lease'::regclass)) THEN
-    CREATE INDEX open_lease_attempts ON lease (subscription, attempts) WHERE NOT parked AND attempts > 0;
-  END IF;
+  CREATE INDEX open_lease_attempts ON lease (subscription, attempts, owner) WHERE NOT parked AND attempts > 0;
 
   -- Finds a queue's subscriptions without visiting the old versions of their rows (PG-6.19).
   IF NOT EXISTS (SELECT FROM pg_index WHERE (indexrelid, indrelid) = (to_regclass('subscription_by_queue'), 'subscription'::regclass)) THEN

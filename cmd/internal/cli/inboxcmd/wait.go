@@ -20,8 +20,9 @@ func Wait(env *cli.Env) *cobra.Command {
 		Use:   "wait [NAME | --due] --as WHO",
 		Short: "Wait until there is something to pull",
 		Long: `Wait until the equivalent pull would deliver an item, then exit 0 without
-delivering it. Exit 1 on timeout. That is a pull without --hook, so wait also
-returns for a job that a hook would hold back because of --limit.
+delivering it. Exit 1 on timeout. If WHO gets its jobs from a hook without a
+session, such as --hook text, a job counts only once there is room for it under
+the subscription's --limit.
 
 If the database does not exist yet, wait for it. If it exists but lacks the
 subscription, that is an error.`,
@@ -73,6 +74,8 @@ func withWaitTimeout(ctx context.Context, begun time.Time, timeout time.Duration
 
 // wait waits until a pull would deliver something (WAIT-1). It calls afterLook after each check.
 func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull, afterLook func()) error {
+	request.Control.CountsLeasesLikeLastPull = true
+
 	var watcher *app.Watcher
 	notedSkips := skipNotes{}
 	result := waitJSON{Subscription: request.Subscription, Subscriber: request.Subscriber}

@@ -9,7 +9,7 @@ RETURNS TABLE (
   dropped bigint, errors bigint, parked bigint, last_error text,
   subscription text, subscriber text, "position" bigint, next_at bigint, last_pull bigint,
   b_dropped bigint, b_errors bigint, b_parked bigint, b_last_error text, judged_after bigint, judged_through bigint,
-  newest bigint)
+  counts_leases boolean, newest bigint)
 LANGUAGE plpgsql
 SET plan_cache_mode = force_generic_plan SET enable_sort = off SET enable_bitmapscan = off
 AS $$
@@ -25,7 +25,7 @@ BEGIN
   SELECT s.name, s.queue, s.rules, s.paused, s.scan,
     s.dropped, s.errors, s.parked, s.last_error,
     b.subscription, b.subscriber, b.position, b.next_at, b.last_pull,
-    b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through,
+    b.dropped, b.errors, b.parked, b.last_error, b.judged_after, b.judged_through, b.counts_leases,
     COALESCE((SELECT newest FROM queue WHERE name = ANY(ARRAY[s.queue]) ORDER BY name DESC LIMIT 1), 0)
   FROM (
     (SELECT * FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1)
