@@ -195,7 +195,10 @@ func (s *server) dismiss(ctx context.Context, f form) (notice, error) {
 func (s *server) dismissQuestion(prompt service.DiagnosedPrompt) question {
 	q := s.promptQuestion(prompt, "will be deleted for good", "Delete it")
 	if prompt.Status == outbox.StatusPending {
-		q.Warnings = []string{"It waits to be sent."}
+		q.Warnings = append(q.Warnings, "It waits to be sent.")
+	}
+	if prompt.Unknown || prompt.Stage() == outbox.StatusVerifying {
+		q.Warnings = append(q.Warnings, "Nobody knows whether this prompt arrived. If it did, deleting it does not take it back.")
 	}
 	return q
 }

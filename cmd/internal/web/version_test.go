@@ -195,6 +195,20 @@ func TestNewQuestionSaysWhatHasBecomeOfAPrompt(t *testing.T) {
 	inOrder(t, r.click(question, "Send it again"), "waits to be sent again")
 }
 
+// Rules: WEB-3.3, WEB-3.9
+func TestDeleteSaysThatAPromptMayHaveArrivedMeanwhile(t *testing.T) {
+	r := newRig(t)
+	entry, err := r.prompt.Accept(t.Context(), "web", "ses", "", "", "run the tests", nil)
+	r.must(err)
+	question := r.click(r.get("/outbox"), "Delete")
+	lacks(t, question, "obody knows")
+
+	r.changePrompt("web", "ses", entry.ID, func(e *outbox.Entry) {
+		e.Status, e.Unknown, e.AttemptNo, e.LastAttemptAt = outbox.StatusVerifying, true, 1, r.clock.Now()
+	})
+	inOrder(t, r.click(question, "Delete it"), "Nothing was done", "will be deleted for good", "Nobody knows whether this prompt arrived")
+}
+
 // Rules: WEB-3.9, WEB-3.12
 func TestCheckAgainNeverSendsWithoutAQuestion(t *testing.T) {
 	r := newRig(t)
