@@ -51,6 +51,7 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 	b.Script("history.back()")
 	b.See("#needs", "May I drop the users?")
 	b.drafts("1=Yes")
+	b.Until("!document.querySelector('[data-moved]')")
 	run(b, chromedp.Click("#letter-2 .do button"))
 	b.SeeNotice("Done with #2")
 	b.drafts("1=Yes")

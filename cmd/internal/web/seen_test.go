@@ -3,6 +3,7 @@ package web
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -151,6 +152,48 @@ func TestKeyAsksBeforeItDeclinesAQuestion(t *testing.T) {
 
 	b.await(func() { run(b, chromedp.KeyEvent(kb.Tab+kb.Enter)) })
 	r.wantMail("fixer", "1:"+declinedAnswer)
+}
+
+// Nothing holds a row in place for a finger, so a tap may hit a question that has just arrived, or has just moved up.
+//
+// Rules: WEB-3.7
+func TestTapAsksBeforeItDeclinesAQuestionThatHasJustMoved(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	r.send("docs", "ann", "The guide is merged")
+	b := r.openSteered("/")
+	run(b, chromedp.EmulateViewport(380, 900, chromedp.EmulateMobile, chromedp.EmulateTouch))
+	r.question("fixer", "ann", "May I deploy?")
+	r.question("release", "ann", "May I tag it?")
+	b.showChanges()
+
+	b.await(func() { b.tap("#letter-2 .do button") })
+	r.wantMail("fixer", "")
+	b.wantNotice("fixer waits for your answer to #2")
+
+	b.Script("document.querySelector('.notice .close').click()")
+	b.passTime(2 * time.Second)
+	b.showChanges() // an update that moves nothing is no reason to ask
+	b.await(func() { b.Script("document.querySelector('#letter-2 .do button').click()") })
+	r.wantMail("fixer", "2:"+declinedAnswer)
+
+	b.await(func() { b.Script("document.querySelector('#letter-3 .do button').click()") })
+	r.wantMail("release", "")
+	b.wantNotice("release waits for your answer to #3")
+}
+
+// Rules: WEB-3.2
+func TestHeldEnterPressesAButtonOnce(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	r.send("docs", "ann", "The guide is merged")
+	b := r.openSteered("/")
+	b.Script(`window.presses = 0
+		addEventListener('submit', event => { presses++; event.preventDefault(); event.stopPropagation() }, {capture: true}) // so the row stays
+		document.querySelector('#letter-1 .do button').focus()`)
+
+	b.HoldEnter()
+	b.wantNow("presses === 1")
 }
 
 // Rules: WEB-3.7

@@ -141,6 +141,14 @@ func (tab *Tab) SendField() {
 	tab.press(input.DispatchKeyEventParams{Type: kb.KeyDown, Key: "Enter", Modifiers: control})
 }
 
+// HoldEnter holds Enter down until the keyboard has repeated it twice.
+func (tab *Tab) HoldEnter() {
+	tab.t.Helper()
+	for i := range 3 {
+		tab.press(input.DispatchKeyEventParams{Type: kb.KeyDown, Key: "Enter", Text: "\r", AutoRepeat: new(i > 0)})
+	}
+}
+
 func (tab *Tab) press(key input.DispatchKeyEventParams) {
 	tab.t.Helper()
 	Run(tab, chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {

@@ -62,7 +62,7 @@ function isOnScreen(message) {
 }
 
 // readingTime is how many milliseconds a question must be on the screen before it counts as seen.
-const readingTime = 2000
+export const readingTime = 2000
 let awaited, timer
 
 // followQuestion turns a free field to the only waiting question, once the person has had time to see both. It turns

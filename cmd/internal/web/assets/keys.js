@@ -40,6 +40,7 @@ function tabToChoices(event) {
 document.addEventListener('keydown', event => {
   const typing = event.target.matches('input, textarea')
   if (typing && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.requestSubmit()
+  if (!typing && event.key === 'Enter' && event.repeat) event.preventDefault() // a held key acts once
   if (event.key === 'Tab') tabToChoices(event)
   if (typing && event.key === 'Escape' && !event.isComposing) leave(event.target)
   if (typing || event.ctrlKey || event.metaKey || event.altKey || !keys[event.key]) return

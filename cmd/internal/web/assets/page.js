@@ -4,7 +4,7 @@ import { conversationField, followQuestion, pointField, releaseField, startField
 import './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
-import { keepPlace, planMove } from './rows.js'
+import { keepPlace, markMoves, planMove } from './rows.js'
 
 const live = document.getElementById('live'), notices = document.getElementById('notices')
 let paused = false, outdated = false, due = false, silent = false, last = Promise.resolve()
@@ -36,7 +36,7 @@ function say(text) {
 
 function show(page) {
   outdated = page.body.dataset.version !== document.body.dataset.version
-  if (!outdated) keepPlace(() => update(page))
+  if (!outdated) markMoves(() => keepPlace(() => update(page)))
   document.getElementById('main').classList.remove('deleted')
   complete()
   say('live')
@@ -159,7 +159,8 @@ addEventListener('submit', event => {
   if (!event.target.matches('.write, [data-stays]')) return
   event.preventDefault()
   const body = valuesOf(event.target)
-  if (!event.submitter) body.delete('declines') // after a key, the server asks first
+  const isAimed = event.submitter && !event.target.hasAttribute('data-moved') // a shortcut has no submitter
+  if (!isAimed) body.delete('declines') // so the server asks first
   submit(event.target, body)
 })
 addEventListener('input', () => notices.querySelector('form') || notices.replaceChildren())

@@ -1,4 +1,6 @@
 // The selected row is the one with the focus. Rows are remembered by their ids, because a position may soon be another's.
+import { readingTime } from './field.js'
+
 const rowOf = element => element.closest('[data-row]:not(.gone)')
 export const selected = () => rowOf(document.activeElement)
 
@@ -48,5 +50,28 @@ export function planMove(form) {
     document.activeElement.blur()
     lostPlace ??= row.isConnected ? neighborsOf(row) : undefined
     select(find(nextID))
+  }
+}
+
+// settling has a timer for each form that is marked as moved.
+const settling = new WeakMap()
+const decliningForms = () => [...document.querySelectorAll('main [name=declines]')].map(({ form }) => form)
+
+// markMoves makes a change. If that adds or moves a button that declines a question, its form has the attribute data-moved
+// until the person has had time to see it there. An earlier click was probably aimed at something else.
+export function markMoves(change) {
+  const tops = new Map(decliningForms().map(form => [form, form.getBoundingClientRect().top]))
+  change()
+  for (const form of decliningForms()) {
+    const { top, height } = form.getBoundingClientRect()
+    const hasStayed = tops.has(form) && Math.abs(top - tops.get(form)) <= height / 2
+    if (!hasStayed) {
+      clearTimeout(settling.get(form))
+      settling.set(form, setTimeout(() => {
+        settling.delete(form)
+        form.removeAttribute('data-moved')
+      }, readingTime))
+    }
+    form.toggleAttribute('data-moved', settling.has(form)) // an update removes the attribute
   }
 }
