@@ -12,12 +12,23 @@ import (
 // interruptTime is how long a driver gets to end a statement whose context has ended.
 const interruptTime = 100 * time.Millisecond
 
+// interrupterTime is how long mattn's driver needs to end the goroutine that has interrupted a statement. A test under
+// testing/synctest panics if that goroutine outlives it (LIB-9.5).
+const interrupterTime = 15 * time.Millisecond
+
 // await returns the result of a statement, but leaves it behind soon after ctx has ended. mattn's driver
 // ignores the context while it waits for a lock, so a shutdown would last as long as the application's
 // busy timeout. It is harmless if any of the relay's own statements takes effect late (LIB-8.10).
 func await[T any](ctx context.Context, statement func() (T, error)) (value T, err error) {
 	if ctx.Done() == nil {
 		return statement()
+	}
+	if ctx.Err() == nil {
+		defer func() {
+			if ctx.Err() != nil {
+				time.Sleep(interrupterTime)
+			}
+		}()
 	}
 
 	type result struct {
