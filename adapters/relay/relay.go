@@ -103,6 +103,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 
 // Close ends the checks that run in the background, and follows the inbox for the last time.
 func (r *Relay) Close() {
+	defer time.Sleep(interrupterTime)
 	r.watchdog.close()
 	r.lastFollow()
 	if r.insert == nil {

@@ -13,7 +13,7 @@ import (
 const interruptTime = 100 * time.Millisecond
 
 // interrupterTime is how long mattn's driver needs to end the goroutine that has interrupted a statement. A test under
-// testing/synctest panics if that goroutine outlives it (LIB-9.5).
+// testing/synctest panics if that goroutine outlives it, so Close waits for this long (LIB-9.5).
 const interrupterTime = 15 * time.Millisecond
 
 // await returns the result of a statement, but leaves it behind soon after ctx has ended. mattn's driver
@@ -22,13 +22,6 @@ const interrupterTime = 15 * time.Millisecond
 func await[T any](ctx context.Context, statement func() (T, error)) (value T, err error) {
 	if ctx.Done() == nil {
 		return statement()
-	}
-	if ctx.Err() == nil {
-		defer func() {
-			if ctx.Err() != nil {
-				time.Sleep(interrupterTime)
-			}
-		}()
 	}
 
 	type result struct {
