@@ -7,6 +7,7 @@ package confirm
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/jobs"
@@ -65,6 +66,18 @@ func OfJob(deliveries ...jobs.Delivery) Version {
 		}
 	}
 	return versionOf(parts...)
+}
+
+// OfJobToCancel is [OfJob] for a cancel, which ends the whole job and not one attempt. A job that runs again after a
+// failure counts as retrying, because one that retries without a delay is hardly ever between two attempts.
+func OfJobToCancel(deliveries ...jobs.Delivery) Version {
+	deliveries = slices.Clone(deliveries)
+	for i, d := range deliveries {
+		if d.State == jobs.Running && (d.Attempts > 1 || d.Failures > 0) {
+			deliveries[i].State = jobs.Retrying
+		}
+	}
+	return OfJob(deliveries...)
 }
 
 // OfPrompt returns the version of a prompt. Pausing its workspace does not change it.

@@ -36,6 +36,28 @@ func TestVersionOfAJob(t *testing.T) {
 }
 
 // Rules: WEB-3.9
+func TestVersionOfAJobToCancel(t *testing.T) {
+	since := func(seen jobs.Delivery) func(string, bool, func(*jobs.Delivery)) {
+		return table.Of(t, seen, func(present jobs.Delivery) bool { return OfJobToCancel(seen) != OfJobToCancel(present) })
+	}
+
+	check := since(jobs.Delivery{State: jobs.Waiting, Round: 1})
+	check("its first attempt runs", changed, func(d *jobs.Delivery) { d.State, d.Attempts = jobs.Running, 1 })
+
+	check = since(jobs.Delivery{State: jobs.Running, Attempts: 1, Round: 1})
+	check("its first attempt has failed", changed, func(d *jobs.Delivery) { d.State, d.Failures = jobs.Retrying, 1 })
+	check("its second attempt runs", changed, func(d *jobs.Delivery) { d.Attempts, d.Failures = 2, 1 })
+
+	check = since(jobs.Delivery{State: jobs.Retrying, Attempts: 1, Round: 1, Failures: 1})
+	check("it runs again", unchanged, func(d *jobs.Delivery) { d.State, d.Attempts, d.Owner = jobs.Running, 2, "ann" })
+	check("it runs again after a postponement", unchanged, func(d *jobs.Delivery) { d.State = jobs.Running })
+	check("it runs again after an unrecorded failure", unchanged, func(d *jobs.Delivery) { d.State, d.Attempts, d.Failures = jobs.Running, 2, 0 })
+	check("it has died", changed, func(d *jobs.Delivery) { d.State = jobs.Dead })
+	check("it is done", changed, func(d *jobs.Delivery) { d.State = jobs.Done })
+	check("it runs again after an unpark", changed, func(d *jobs.Delivery) { d.State, d.Round = jobs.Running, 2 })
+}
+
+// Rules: WEB-3.9
 func TestVersionOfAJobCoversEachSubscription(t *testing.T) {
 	night, day := jobs.Delivery{Subscription: "night", State: jobs.Waiting}, jobs.Delivery{Subscription: "day", State: jobs.Waiting}
 	done := jobs.Delivery{Subscription: "day", State: jobs.Done}

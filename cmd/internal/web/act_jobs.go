@@ -186,7 +186,7 @@ func cancelQuestion(target jobs.Target) question {
 	if !isKnownJob(target) {
 		q = question{Text: nameItem("Item", target.Item) + " will be deleted for good.", Yes: "Delete the item"}
 	}
-	q.Present, q.version = service.DescribeJob(target.Deliveries()...), confirm.OfJob(target.Deliveries()...)
+	q.Present, q.version = service.DescribeJobToCancel(target), confirm.OfJobToCancel(target.Deliveries()...)
 
 	target.ScheduledQueue = "" // a button leaves no doubt about which of the two is meant
 	for _, note := range append(target.Doubts(), service.CancelNotes(target)...) {

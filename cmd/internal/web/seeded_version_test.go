@@ -39,10 +39,20 @@ func (s *plainScreen) labels() (labels []string) {
 	return labels
 }
 
+// progress is how far a subject has got. A cancel ends a whole job, so for that, all attempts after the first are alike.
+type progress struct{ exact, forCancel string }
+
+func (p progress) forButton(label string) string {
+	if strings.HasPrefix(label, "Cancel") {
+		return p.forCancel
+	}
+	return p.exact
+}
+
 // subject is a job or a prompt that changes while the user acts on it.
 type subject interface {
 	// progress says how far it has got, from the test's own records. It stays the same through what is no change to a user.
-	progress() string
+	progress() progress
 	change(*rand.Rand)
 	renewIfFinished()
 	pages() []string
@@ -56,16 +66,21 @@ type changingJob struct {
 	runs, revivals int
 }
 
-func (j *changingJob) progress() string {
+func (j *changingJob) progress() progress {
 	state := j.stateOf(j.id)
 	if j.state == "dead" && state != "dead" {
 		j.revivals++
 	}
 	j.state = state
-	if state == "retrying" {
-		return fmt.Sprintf("job %d is retrying after %d revivals", j.id, j.revivals)
+	retrying := fmt.Sprintf("job %d is retrying after %d revivals", j.id, j.revivals)
+	exact := fmt.Sprintf("job %d is %s after %d runs", j.id, state, j.runs)
+	switch {
+	case state == "retrying":
+		return progress{retrying, retrying}
+	case state == "running" && j.runs > 1:
+		return progress{exact, retrying}
 	}
-	return fmt.Sprintf("job %d is %s after %d runs", j.id, state, j.runs)
+	return progress{exact, exact}
 }
 
 func (j *changingJob) change(random *rand.Rand) {
@@ -107,9 +122,9 @@ func (p changingPrompt) entry() outbox.Entry {
 	return append(entries, outbox.Entry{})[0]
 }
 
-func (p changingPrompt) progress() string {
+func (p changingPrompt) progress() progress {
 	e := p.entry()
-	return fmt.Sprintf("the prompt %s is %s after %d sends, in doubt: %t", e.ID, e.Status, e.AttemptNo, e.Unknown)
+	return progress{exact: fmt.Sprintf("the prompt %s is %s after %d sends, in doubt: %t", e.ID, e.Status, e.AttemptNo, e.Unknown)}
 }
 
 func (p changingPrompt) change(random *rand.Rand) {
@@ -181,13 +196,14 @@ func (m *versionMix) act(s subject) {
 		present := s.progress()
 		m.screen.clickButton(label)
 
+		isAsSeen := present.forButton(label) == seen.forButton(label)
 		switch isReached := s.progress() != present; {
-		case isReached && present != seen:
-			m.Errorf("%q has acted although %s. The user saw that %s", label, present, seen)
+		case isReached && !isAsSeen:
+			m.Errorf("%q has acted although %s. The user saw that %s", label, present.exact, seen.exact)
 		case isReached:
 			m.reached++
-		case isConfirmation && present == seen:
-			m.Fatalf("%q has done nothing, although still %s", label, seen)
+		case isConfirmation && isAsSeen:
+			m.Fatalf("%q has done nothing, although still %s", label, seen.forButton(label))
 		case isConfirmation:
 			m.refused++
 		}

@@ -113,6 +113,29 @@ func TestJobThatKeepsFailingCanBeCancelled(t *testing.T) {
 	inOrder(t, r.click(question, "Cancel the job"), "was cancelled")
 }
 
+// A job that retries without a delay is nearly always running, and never in the same attempt for long.
+//
+// Rules: WEB-3.9, JOB-7.6
+func TestJobThatRetriesAtOnceCanBeCancelled(t *testing.T) {
+	for shown, warning := range map[string]string{"retrying": "Another attempt may begin", "running": "worker has begun job 1"} {
+		t.Run(shown, func(t *testing.T) {
+			r := newRig(t)
+			r.jobWithAttempts(5)
+			r.runAndFail(1, "first")
+			question := r.click(r.get("/queue?name=todo"), "Cancel")
+			r.pull("night", "worker")
+			if shown == "running" {
+				question = r.click(r.get("/queue?name=todo"), "Cancel")
+			}
+
+			r.fail(1, "second")
+			r.pull("night", "worker")
+			inOrder(t, r.click(question, "Cancel the job"), "was cancelled", "worker has begun job 1")
+			inOrder(t, question, "“"+shown+"”", warning)
+		})
+	}
+}
+
 // Rules: WEB-3.9
 func TestCancelSparesADeadLetterThatWasRevived(t *testing.T) {
 	r := newRig(t)
