@@ -191,6 +191,7 @@ func (m *mix) useKeys() {
 		if !act(key+how, meant) || m.isTyping() {
 			return
 		}
+		run(m.browser, chromedp.KeyEvent(kb.Escape)) // after a send, the next key would count as text
 		meant = next
 	}
 }

@@ -108,6 +108,7 @@ func TestAnswerMovesOnToTheNextQuestionAlthoughAnEarlierOneHasGone(t *testing.T)
 	b.SelectRow("the second")
 	r.reply(1, "from a terminal")
 	b.answer("no")
+	b.passTime(2 * time.Second) // the user reads the next question
 	b.answer("yes")
 	r.wantMail("third", "3:yes")
 	r.wantMail("fourth", "")

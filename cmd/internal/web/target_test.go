@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -41,6 +42,7 @@ func TestKeyAnswersOnlyTheSelectedRow(t *testing.T) {
 		if run(b, chromedp.Evaluate[bool]("document.activeElement.matches('textarea')")) {
 			t.Error("the key has opened the field of a row that is not selected")
 		}
+		run(b, chromedp.KeyEvent(kb.Escape)) // or else the next key would count as text
 	}
 }
 

@@ -35,10 +35,13 @@ export function pointField(message) {
   return true
 }
 
-// reset turns the field to the latest draft for an open message, or else to a new message.
-function reset() {
+// latestDraft returns the id of the open message with the latest draft, or '0' for a new message.
+function latestDraft() {
   const hasForm = key => formFor(messageOf(key))?.querySelector('textarea').dataset.draft === key
-  const message = messageOf(draftKeys().find(hasForm) ?? `${agent} 0`)
+  return messageOf(draftKeys().find(hasForm) ?? `${agent} 0`)
+}
+
+function reset(message) {
   isPointed = message !== '0'
   turnTo(message)
   followQuestion()
@@ -47,13 +50,14 @@ function reset() {
 // startField is called once, with the message that the link to this page has named, or null.
 export function startField(linked) {
   isPointed = linked !== null
-  if (conversationField() && !isPointed) reset()
+  if (conversationField() && !isPointed) reset(latestDraft())
 }
 
-// releaseField frees an empty field after the person has sent its form, or has dealt with its message.
+// releaseField frees an empty field after the person has sent its form, or has dealt with its message. While it has the
+// focus, it does not turn to the draft for another message, because the person may be typing on.
 export function releaseField(form, message) {
   const field = conversationField()
-  if (field && !field.value && (form === field.form || message === target())) reset()
+  if (field && !field.value && (form === field.form || message === target())) reset(field === document.activeElement ? '0' : latestDraft())
 }
 
 function isOnScreen(message) {

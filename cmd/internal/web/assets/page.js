@@ -1,7 +1,7 @@
 // Scripts are optional: each page and each form works without them.
 import { draftKeys, dropSent, fields, isInUse, messageOf, restoreDrafts, sentFrom, tokenOf } from './drafts.js'
 import { conversationField, followQuestion, pointField, releaseField, startField } from './field.js'
-import './keys.js'
+import { expectText } from './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
 import { keepPlace, markMoves, planMove } from './rows.js'
@@ -118,6 +118,7 @@ function submit(form, body, moveOn = planMove(form)) {
     if (page.getElementById('question')) return ask(page.getElementById('question'), form, moveOn)
     if (field) dropSent(field, text)
     if (page.source.pathname !== location.pathname) return location.assign(page.source)
+    const wasWriting = field && form.matches(':focus-within:not(:has(button:focus-visible))') // Tab ends a text
     form.classList.add('sent')
     moveOn(() => {
       notices.replaceChildren(...page.getElementById('notices').children)
@@ -126,6 +127,7 @@ function submit(form, body, moveOn = planMove(form)) {
     })
     form.classList.remove('sent')
     releaseField(form, body.get('item'))
+    if (wasWriting) expectText()
     expireNotice()
   }, complain)
 }
