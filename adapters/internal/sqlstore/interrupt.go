@@ -19,6 +19,6 @@ func (s *Store) noteCancellation(ctx context.Context) {
 // awaitInterrupter lets that goroutine end. A test under testing/synctest panics if it outlives the test (LIB-9.5).
 func (s *Store) awaitInterrupter() {
 	if s.mayHaveInterrupter.Swap(false) {
-		time.Sleep(interrupterTime)
+		time.Sleep(interrupterTime) // the driver does not signal its end
 	}
 }
