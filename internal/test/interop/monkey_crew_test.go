@@ -19,7 +19,8 @@ func subscriptions() []string { return []string{"all", "shared", "followed"} }
 // subscribe binds the readers.
 func (r *round) subscribe() {
 	r.t.Helper()
-	shared := []string{"--queue", "q", "--share", "one", "--consume", "on-ack", "--lease", "10m", "--max-attempts", "1000"}
+	// The readers leave half of their jobs unfinished. Without a limit, their hooks would then bring no more (JOB-1.7).
+	shared := []string{"--queue", "q", "--share", "one", "--consume", "on-ack", "--lease", "10m", "--max-attempts", "1000", "--limit", "100000"}
 	r.must("subscribe", "all", "--as", "ann", "--queue", "q")
 	r.must(append([]string{"subscribe", "shared", "--as", "bob"}, shared...)...)
 	r.must("subscribe", "shared", "--as", "cid")
