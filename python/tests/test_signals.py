@@ -81,6 +81,9 @@ def step(*_):
     global left
     left -= 1
     if left == 0: signal.raise_signal(signal.SIGUSR1)
+def lets_a_handler_run(event, function):
+    # Python runs no handler just before a call of C, such as the one that releases a lock, or just after __enter__.
+    return event != 'c_call' and (event != 'c_return' or function.__name__ != '__enter__')
 signal.signal(signal.SIGUSR1, lambda *_: handler())
 at = left = 0
 """
@@ -95,8 +98,7 @@ def handler():
     raise KeyboardInterrupt
 send = tundish._child.Child._send
 def send_in_steps(*arguments):
-    # Python itself runs no handler just before a call of C, such as the one that releases a lock.
-    sys.setprofile(lambda _, event, __: event == 'c_call' or step())
+    sys.setprofile(lambda _, event, function: lets_a_handler_run(event, function) and step())
     try: send(*arguments)
     finally: sys.setprofile(None)
 box.publish('q', 0)
@@ -127,9 +129,9 @@ def test_ctrl_c_at_each_step_of_a_publish(path: pathlib.Path, command: Command) 
     code = """
 def handler():
     raise KeyboardInterrupt
-def step_outside_generators(frame, event, _):
+def step_outside_generators(frame, event, function):
     # An exception from this function would skip a generator's own handlers, unlike that of a real signal.
-    if event != 'c_call' and not frame.f_code.co_flags & inspect.CO_GENERATOR: step()
+    if lets_a_handler_run(event, function) and not frame.f_code.co_flags & inspect.CO_GENERATOR: step()
 import inspect
 box.publish('q', 0)
 child = box._core.child
