@@ -50,27 +50,29 @@ func testTwoStores(t *testing.T, f Factory) {
 // store and another one.
 func testSnapshot(t *testing.T, f Factory) {
 	for i, change := range changes() {
-		s := newSite(t, f)
-		writer := []storage.Store{s.store, s.another()}[i%2]
-		var before string
-		s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
+		t.Run(change.name, func(t *testing.T) { // it closes its stores, of which few fit into 32 bits
+			s := newSite(t, f)
+			writer := []storage.Store{s.store, s.another()}[i%2]
+			var before string
+			s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
 
-		s.view(func(r storage.Reader) {
-			same(t, "at first", dump(r, "new", "q"), before)
-			committed := make(chan error)
-			go func() {
-				committed <- writer.Update(t.Context(), func(w storage.Writer) error { return trying(w, change.apply) })
-			}()
-			if err := <-committed; err != nil {
-				t.Errorf("Update beside View: %v", err)
-			}
-			same(t, "after a commit", dump(r, "new", "q"), before)
-		})
+			s.view(func(r storage.Reader) {
+				same(t, "at first", dump(r, "new", "q"), before)
+				committed := make(chan error)
+				go func() {
+					committed <- writer.Update(t.Context(), func(w storage.Writer) error { return trying(w, change.apply) })
+				}()
+				if err := <-committed; err != nil {
+					t.Errorf("Update beside View: %v", err)
+				}
+				same(t, "after a commit", dump(r, "new", "q"), before)
+			})
 
-		s.view(func(r storage.Reader) {
-			if dump(r, "new", "q") == before {
-				t.Errorf("%s does not show to the next View", change.name)
-			}
+			s.view(func(r storage.Reader) {
+				if dump(r, "new", "q") == before {
+					t.Errorf("%s does not show to the next View", change.name)
+				}
+			})
 		})
 	}
 }

@@ -142,14 +142,16 @@ func changes() []namedChange {
 // commit.
 func testOwnWrites(t *testing.T, f Factory) {
 	for _, change := range changes() {
-		s := newSite(t, f)
-		var before, inside string
-		s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
-		s.update(func(w storage.Writer) { change.apply(w); inside = dump(w, "new", "q") })
-		if before == inside {
-			t.Errorf("%s does not show inside Update", change.name)
-		}
-		s.view(func(r storage.Reader) { same(t, "after the commit", dump(r, "new", "q"), inside) })
+		t.Run(change.name, func(t *testing.T) { // it closes its stores, of which few fit into 32 bits
+			s := newSite(t, f)
+			var before, inside string
+			s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
+			s.update(func(w storage.Writer) { change.apply(w); inside = dump(w, "new", "q") })
+			if before == inside {
+				t.Errorf("%s does not show inside Update", change.name)
+			}
+			s.view(func(r storage.Reader) { same(t, "after the commit", dump(r, "new", "q"), inside) })
+		})
 	}
 }
 
