@@ -9,9 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Fate is the result of [Service.Lookup]:
+// Fate is the result of [Service.Lookup]. Its field State says what has become of the prompt, and the others are:
 //
-//	State       State      one of the State constants
 //	ID          string     the entry's id; empty if the prompt is unknown
 //	AcceptedAt  time.Time
 //	EndedAt     time.Time  when the prompt was delivered or dismissed

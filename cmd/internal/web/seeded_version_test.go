@@ -128,16 +128,16 @@ func (p changingPrompt) progress() progress {
 }
 
 func (p changingPrompt) change(random *rand.Rand) {
-	switch e := p.entry(); {
+	switch e, choice := p.entry(), random.IntN(4); {
 	case e.Status == outbox.StatusPending:
 		p.sendInDoubt(e.ID)
-	case e.Unknown && random.IntN(2) == 0: // an inconclusive check
+	case e.Unknown && choice < 2: // an inconclusive check
 		p.changePrompt("web", "ses", e.ID, func(e *outbox.Entry) {
 			e.VerifyAttempts++
 			e.Status, e.Reason, e.LastError = outbox.StatusError, "unverifiable", fmt.Sprint("timeout ", e.VerifyAttempts)
 		})
 	case e.Status == outbox.StatusVerifying:
-	case e.Unknown && random.IntN(2) == 0:
+	case e.Unknown && choice == 2:
 		p.failForGood(e.ID)
 	default:
 		p.resend(e.ID)
