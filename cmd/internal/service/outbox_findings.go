@@ -144,11 +144,7 @@ func GroupTitle(g prompts.Group) string {
 
 	count := humanize.Count(g.Count, unit)
 	if g.Behind > 0 {
-		pronoun := "them"
-		if g.Count == 1 {
-			pronoun = "it"
-		}
-		count += fmt.Sprintf(", with %d more waiting behind %s", g.Behind, pronoun)
+		count += fmt.Sprintf(", and %d more that may be held up", g.Behind) // only the worker may know the route's order
 	}
 	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State.Word(), count)
 }

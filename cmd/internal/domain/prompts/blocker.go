@@ -79,7 +79,7 @@ func (w wait) explainBlocker() string {
 	if w.givenUp == nil {
 		return ""
 	}
-	return " " + strings.TrimSuffix(w.givenUp.fate(), ".") + ". It stays until you run outbox retry or outbox dismiss for it."
+	return " " + strings.TrimSuffix(w.givenUp.fate(), ".") + ". To resolve that prompt, run outbox retry or outbox dismiss for it."
 }
 
 // BlockerSteps returns what resolves the given-up prompt behind which e waits, or nil if there is none (OUT-22.13).
