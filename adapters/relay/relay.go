@@ -103,7 +103,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 
 // Close ends the checks that run in the background, and follows the inbox for the last time.
 func (r *Relay) Close() {
-	defer time.Sleep(interrupterTime)
+	defer time.Sleep(interrupterTime) // the driver does not signal the end of its interrupter
 	r.watchdog.close()
 	r.lastFollow()
 	if r.insert == nil {
