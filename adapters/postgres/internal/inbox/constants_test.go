@@ -21,6 +21,7 @@ func sharedConstants() map[string]any {
 		"maxQueues":                     maxQueues,
 		"maxPrefetchedItems":            maxPrefetchedItems,
 		"maxPrefetchedClaims":           maxPrefetchedClaims,
+		"oneshot.EnqueueSlots":          oneshot.EnqueueSlots,
 		"oneshot.MaxAnswerBytes":        oneshot.MaxAnswerBytes,
 		"schema.LockClass":              schema.LockClass,
 		"storage.OvertakenMadeAt":       int64(storage.OvertakenMadeAt),
