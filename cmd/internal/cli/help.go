@@ -40,12 +40,15 @@ func (env *Env) helpCommand() *cobra.Command {
 
 func isGuide(topic string) bool {
 	_, err := fs.Stat(guides.Pages, topic+".md")
-	return err == nil || GuideThatHas(topic) != ""
+	return err == nil || SectionTopics()[topic] != ""
 }
 
-// GuideThatHas returns the guide of which a topic is a section, or "".
-func GuideThatHas(topic string) string {
-	return map[string]string{"gaff": "others", "mcp": "hosts", "notifications": "web"}[topic]
+// SectionTopics maps each topic that is a section of a guide to that guide.
+func SectionTopics() map[string]string {
+	return map[string]string{
+		"claude-code": "hosts", "codex": "hosts", "gemini": "hosts", "opencode": "hosts", "pi": "hosts", "mcp": "hosts",
+		"gaff": "others", "notifications": "web",
+	}
 }
 
 // rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help

@@ -45,9 +45,9 @@ func TestSearchPutsTheBestGuideFirst(t *testing.T) {
 		{"supabase", "postgres", "Hosted servers and poolers"},
 		{"migrations", "postgres", "Migrations"},
 		{"message read", "messages", "See whether a message was read"},
-		{"all agents", "messages", "Send to all agents, or to several"},
-		{"broadcast", "messages", "Send to all agents, or to several"},
-		{"agents reply loop forever", "wake", "Cost and rate limits"},
+		{"all agents", "messages", "Broadcast to all agents"},
+		{"broadcast", "messages", "Broadcast to all agents"},
+		{"agents reply loop forever", "wake", "Stop a reply loop"},
 		{"graceful shutdown", "workers", "Deploys"},
 	} {
 		found := findGuides(row.text)

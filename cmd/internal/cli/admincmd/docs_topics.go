@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/docs/guides"
 )
 
 // guide is a page of the embedded manual, with a one-line description.
@@ -22,57 +20,49 @@ type chapter struct {
 func chapters() []chapter {
 	return []chapter{
 		{"Start", []guide{
-			{"what-is-tundish", "When you need it, and what its terms mean"},
-			{"install", "Install and uninstall; systems and builds"},
-			{"getting-started", "Connect your agents; send an event and a prompt; follow a build"},
+			{"what-is-tundish", "Core concepts, and when to use tundish"},
+			{"install", "Install and uninstall; supported platforms and containers"},
+			{"getting-started", "Connect your agents, send them mail and follow a build"},
 			{"queues", "Publish and subscribe; retries, dead letters and replay"},
-			{"outbox", "Push prompts to agents' sessions reliably"},
+			{"outbox", "Deliver prompts to agents reliably"},
 		}},
-		{"Agents", append([]guide{
+		{"Agents", []guide{
 			{"ci", "Builds and reviews on GitHub, GitLab and Gitea"},
-			{"messages", "Send messages between agents, and ask questions"},
+			{"messages", "Send messages between agents and wait for replies"},
 			{"sessions", "Run several sessions: names, roles and branches"},
-			{"wake", "Wake idle agents, and limit the cost"},
-			{"web", "The web page, and notifications on your desktop or phone"},
+			{"wake", "Wake idle agents and control the cost"},
+			{"web", "The dashboard, and desktop and phone notifications"},
 			{"sources", "Send issues, alerts and chat messages to an agent"},
 			{"webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
-			{"chat", "Build a chat on opencode, Codex or Claude"},
-			{"hosts", "Install hooks, the plugin or MCP tools"},
-		}, hostGuides()...)},
+			{"chat", "Build a chat app on opencode, Codex or Claude"},
+			{"hosts", "Set up Claude Code, Codex, Gemini CLI, opencode or pi"},
+			{"others", "Set up Copilot CLI, Cursor, gaff or any other host"},
+		}},
 		{"Jobs", []guide{
-			{"jobs", "Let agents work through a list of tasks or a queue"},
+			{"jobs", "Have agents work through a task list or a queue"},
 			{"open-sessions", "Give jobs to agents that are already running"},
 			{"go", "Publish and consume from Go"},
-			{"transactions", "Publish from Go in your own database transaction"},
+			{"transactions", "Publish from Go inside your own database transaction"},
 			{"python", "Publish and consume from Python"},
-			{"workers", "Run workers in production: settings, order and deploys"},
+			{"workers", "Run workers in production: settings, ordering and deploys"},
 			{"go-service", "A Go service on PostgreSQL: traces, metrics, probes and tests"},
 		}},
 		{"Operate", []guide{
 			{"postgres", "Share an inbox on PostgreSQL: poolers, migrations, failovers"},
-			{"maintenance", "Backups, retention, and running as a service"},
+			{"maintenance", "Backups, retention and running as a service"},
 			{"monitoring", "Prometheus metrics and alerts"},
-			{"security", "Who can read and write what"},
-			{"troubleshooting", "Missing mail, disk full, a corrupt database"},
-			{"upgrading", "The steps that an upgrade needs"},
+			{"security", "Permissions, sandboxes and untrusted input"},
+			{"troubleshooting", "Fix missing mail, a full disk or a corrupt database"},
+			{"upgrading", "Upgrade steps for each release"},
 		}},
 		{"Look up", []guide{
-			{"configuration", "Files, configuration, rules, JSON output and exit codes"},
-			{"expressions", "Filters and templates: jq, its limits and differences"},
-			{"reliability", "What holds after a crash, and what does not"},
-			{"performance", "Measured speed and cost"},
+			{"configuration", "Files, settings, JSON output and exit codes"},
+			{"expressions", "Write filters and templates in jq"},
+			{"reliability", "What is and isn't guaranteed after a crash"},
+			{"performance", "Benchmarks of speed and cost"},
+			{"glossary", "Definitions of the terms used in these guides"},
 		}},
 	}
-}
-
-// hostGuides returns the guides about single hosts.
-func hostGuides() (all []guide) {
-	for _, h := range settings.All() {
-		if _, err := guides.Pages.Open(h.Name + ".md"); err == nil {
-			all = append(all, guide{h.Name, "Deliver mail to " + h.Title})
-		}
-	}
-	return append(all, guide{"others", "Deliver mail to Copilot, Cursor, gaff and other hosts"})
 }
 
 // topics returns the guides of all chapters.
@@ -91,5 +81,5 @@ func currentTopic(topic string) string {
 		"acknowledge": "jobs", "claims": "jobs", "care": "maintenance", "cli-reference": "configuration",
 		"library": "go", "publish": "queues", "team": "postgres",
 	}
-	return cmp.Or(renamed[name], cli.GuideThatHas(name), name)
+	return cmp.Or(renamed[name], cli.SectionTopics()[name], name)
 }

@@ -24,7 +24,7 @@ func TestTheGuidesRulesLetCodexPushUnattended(t *testing.T) {
 	t.Parallel()
 	r := newRun(t, codex{})
 	r.withOrigin()
-	r.write(filepath.Join(r.home, ".codex", "rules", "default.rules"), r.guideLines("codex.md", "prefix_rule("))
+	r.write(filepath.Join(r.home, ".codex", "rules", "default.rules"), r.guideLines("hosts.md", "prefix_rule("))
 	r.write(filepath.Join(r.work, "fix.txt"), "fixed\n")
 	s := r.open(codex{}, "app", "app.codex")
 	line := "git add fix.txt && git commit -qm Fix && git push -qu origin HEAD && tundish ci"
@@ -35,7 +35,7 @@ func TestTheGuidesRulesLetClaudeCodePushUnattended(t *testing.T) {
 	t.Parallel()
 	r := newRun(t, claude{})
 	r.withOrigin()
-	rules := regexp.MustCompile(`Bash\(git [a-z]+:\*\)`).FindAllString(r.read("../../../../docs/guides/claude-code.md"), -1)
+	rules := regexp.MustCompile(`Bash\(git [a-z]+:\*\)`).FindAllString(r.read("../../../../docs/guides/hosts.md"), -1)
 	r.writeJSON(filepath.Join(r.work, ".claude", "settings.local.json"), map[string]any{"permissions": map[string]any{"allow": rules}})
 	r.write(filepath.Join(r.work, "fix.txt"), "fixed\n")
 	s := r.open(claude{}, "app", "app.claude")
