@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/pgpair"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // eventually waits until a condition holds that nothing signals.
@@ -68,10 +69,15 @@ type client struct {
 
 func newClient(t *testing.T, address string) client {
 	t.Helper()
-	store := openPatiently(t, address)
+	return newClientOf(t, openPatiently(t, address), func(s storage.Store) storage.Store { return s })
+}
+
+// newClientOf is newClient with an inbox that uses a wrapper of the store.
+func newClientOf(t *testing.T, store *postgres.Store, wrap func(storage.Store) storage.Store) client {
+	t.Helper()
 	t.Cleanup(func() { _ = store.Close() })
 	in, err := app.New(app.Options{
-		Store: store, Expressions: jq.New(), Payloads: payload.New(), Retention: func(string) inbox.Retention { return inbox.Retention{} },
+		Store: wrap(store), Expressions: jq.New(), Payloads: payload.New(), Retention: func(string) inbox.Retention { return inbox.Retention{} },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,10 @@ func NextRenewal(lease, took time.Duration) time.Duration {
 	return max(lease/4-took, lease/16)
 }
 
+// IdleBeforeAwait is how long a consumer must have nothing to take before it asks for a wake-up. Asking costs a
+// statement, which a busy consumer would waste (PG-11.5).
+const IdleBeforeAwait = 2 * time.Millisecond
+
 // lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
 const lookInterval = 10 * time.Millisecond
 
@@ -28,7 +32,7 @@ func RestAfterRelease(messages int) time.Duration {
 	return lookInterval
 }
 
-// NextLook returns when a consumer looks again for a message that its process has published in a
+// NextLook returns when a consumer looks again for a message that was published in a caller's
 // transaction, age ago. Nothing reports that transaction's commit. ok is false once the usual polls must
 // do (LIB-4.3).
 func NextLook(age time.Duration) (pause time.Duration, ok bool) {

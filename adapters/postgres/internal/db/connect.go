@@ -29,6 +29,7 @@ const (
 type connection struct {
 	*pgx.Conn
 	statementUsage
+	listening
 	socket  *timedConn
 	wasIdle bool // it has been idle, so the server may have closed it meanwhile
 	broken  bool // it must not be reused, for example because a response is missing
@@ -127,6 +128,10 @@ func (conn *connection) inTransaction() bool { return conn.PgConn().TxStatus() !
 // close closes the connection. If the connection is broken or a pending ROLLBACK fails, it closes
 // the socket without sending the protocol's Terminate message.
 func (conn *connection) close() {
+	conn.takeBack()
+	if conn.onClose != nil {
+		conn.onClose()
+	}
 	conn.sendRollback()
 	conn.socket.setTimeout(responseTimeout)
 	if conn.broken || conn.awaitRollback() != nil {

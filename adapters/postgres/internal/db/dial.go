@@ -37,6 +37,7 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 	config.Password = cmp.Or(db.location.passwordFromCallback(), config.Password)
 	ctx, cancel := context.WithTimeout(ctx, config.ConnectTimeout)
 	defer cancel()
+	config.OnNotification = func(_ *pgconn.PgConn, n *pgconn.Notification) { db.notified(n.Payload) }
 	db.trips.Add(1)
 
 	waiting := splitByServer(config)

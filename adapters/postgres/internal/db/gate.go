@@ -23,6 +23,9 @@ func newGate(slots int) *gate {
 	return &gate{slots: make(chan struct{}, slots), reserve: make(chan struct{}, 1), handover: make(chan struct{})}
 }
 
+// isUnused reports whether all slots are free.
+func (g *gate) isUnused() bool { return len(g.slots)+len(g.reserve) == 0 }
+
 // tryEnter takes a slot if one is free. The caller must then call leave once.
 func (g *gate) tryEnter() (leave func(), ok bool) {
 	select {

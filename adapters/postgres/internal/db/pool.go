@@ -51,25 +51,56 @@ func (db *DB) noConnectionError(ctx context.Context) error {
 	}
 }
 
-// takeIdle returns the most recently used idle connection, or nil if none can be used.
+// takeIdle returns an idle connection, or nil if none can be used. If an errand has the only one, it waits for that.
 func (db *DB) takeIdle(ctx context.Context) (*connection, error) {
 	db.mu.Lock()
+	for len(db.idle) == 0 && db.errands.running != nil {
+		ended := db.errands.running
+		db.errands.waitingCallers++
+		db.mu.Unlock()
+		select {
+		case <-ended:
+		case <-ctx.Done():
+		}
+		db.mu.Lock()
+		db.errands.waitingCallers--
+		if ctx.Err() != nil {
+			db.startErrand()
+			db.mu.Unlock()
+			return nil, db.deadlineError(ctx, "open")
+		}
+	}
 	if db.closed {
 		db.mu.Unlock()
 		return nil, storage.ErrClosed
 	}
-	var conn *connection
-	if n := len(db.idle); n > 0 {
-		conn, db.idle = db.idle[n-1], db.idle[:n-1]
-	}
+	conn := db.popIdle()
 	db.mu.Unlock()
+	if conn == nil {
+		return nil, nil
+	}
 
-	if conn == nil || db.stillLeadsToPrimary(ctx, conn) {
+	if conn.takeBack(); !conn.broken && db.stillLeadsToPrimary(ctx, conn) {
 		return conn, nil
 	}
 	conn.close()
 	db.discardIdle()
 	return nil, nil
+}
+
+// popIdle removes the most recently used idle connection, and returns it or nil. It takes the listener last, because that
+// gets no notifications during a call. The caller holds db.mu, and must call takeBack after unlocking it.
+func (db *DB) popIdle() *connection {
+	i := len(db.idle) - 1
+	if i < 0 {
+		return nil
+	}
+	if i > 0 && db.idle[i] == db.listener {
+		i--
+	}
+	conn := db.idle[i]
+	db.idle = slices.Delete(db.idle, i, i+1)
+	return conn
 }
 
 // stillLeadsToPrimary asks one of several servers whether it can write, once in readOnlyLifetime.
@@ -93,10 +124,14 @@ func (db *DB) putBack(conn *connection) {
 	keep := !db.closed && len(db.idle) < db.location.maxConnections && conn.reusable()
 	if keep {
 		db.idle = append(db.idle, conn)
+		db.lend(conn)
 		if conn.owesRollback {
 			db.deferRollback(conn)
 		}
 		db.scheduleTrim()
+		if db.errands.awaitConnection {
+			db.startErrand()
+		}
 	}
 	db.mu.Unlock()
 	if !keep {
@@ -135,6 +170,7 @@ func (db *DB) discardIdle() {
 	db.idle = nil
 	db.mu.Unlock()
 	for _, conn := range idle {
+		conn.takeBack()
 		conn.broken = true
 		conn.close()
 	}

@@ -74,11 +74,15 @@ func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
 	if err := conn.QueryRow(ctx, "SELECT pg_backend_pid()").Scan(&backendPID); err != nil {
 		return err
 	}
+	db.recordBackend(conn, backendPID)
+	return nil
+}
+
+func (db *DB) recordBackend(conn *connection, backendPID int64) {
 	conn.direct = backendPID == int64(conn.PgConn().PID())
 	if !conn.direct {
 		db.behindPooler.Store(true)
 	}
-	return nil
 }
 
 // These SQLSTATE codes mean that a prepared statement does not exist, or exists already. Either

@@ -29,25 +29,36 @@ func (r Row) Int(column int) int64 {
 // isTrue reports whether a boolean column is true.
 func (r Row) isTrue(column int) bool { return r.Text(column) == "t" }
 
-// run sends the statements in sql in one round trip, preceded by a ROLLBACK if the connection still
-// needs one. It returns the rows of each statement in sql. The server may be silent for at most
+// run sends the statements in sql in one round trip, preceded by a ROLLBACK or an UNLISTEN if the connection
+// still needs one. It returns the rows of each statement in sql. The server may be silent for at most
 // limit.
 //
 // If ahead has queries, sql must be the result of openingSQL followed by their SQL. Their rows are
 // scanned into their own destinations, and are not returned.
 func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
-	owed := conn.takeRollback()
-	if owed {
-		sql = "ROLLBACK; " + sql
+	return conn.run(ctx, limit, sql, ahead)
+}
+
+// run is [DB.run] without counting the round trip.
+func (conn *connection) run(ctx context.Context, limit time.Duration, sql string, ahead []Question) (results [][]Row, err error) {
+	var owed []string
+	if conn.takeRollback() {
+		owed = append(owed, "ROLLBACK")
 	}
+	if conn.owesUnlisten {
+		owed = append(owed, "BEGIN", "UNLISTEN *", "COMMIT")
+	}
+	sql = strings.Join(append(owed, sql), "; ")
 
 	err = conn.roundTrip(ctx, limit, func(ctx context.Context) error {
 		responses := conn.PgConn().Exec(ctx, sql)
 		var failed error
-		if owed && responses.NextResult() {
+		done := 0
+		for ; done < len(owed) && failed == nil && responses.NextResult(); done++ {
 			_, failed = responses.ResultReader().Close()
 		}
+		conn.owesUnlisten = conn.owesUnlisten && (done < len(owed) || failed != nil)
 
 		for n := 0; responses.NextResult(); n++ {
 			i := n - openingStatements // the queries in ahead follow the opening's own statements

@@ -18,9 +18,11 @@ type timedConn struct {
 	firstResponse atomic.Int64 // nanoseconds from opened until the first response; 0 before that
 	inTransaction atomic.Bool  // the current round trip continues a transaction
 
-	mu          sync.Mutex    // guards timeout and interrupted
+	mu          sync.Mutex    // guards the fields below
 	timeout     time.Duration // 0 during the handshake, where pgx applies its own timeouts
 	interrupted bool          // the deadline no longer moves
+	isWaiting   bool          // between beginWait and forgetWait
+	waitIsOver  bool          // between endWait and forgetWait
 }
 
 // writeChunkBytes is the most that Write sends under one deadline. It extends the deadline before
@@ -40,6 +42,35 @@ func (c *timedConn) interrupt() {
 	defer c.mu.Unlock()
 	c.interrupted = true
 	_ = c.SetDeadline(time.Now().Add(cancelGrace))
+}
+
+// beginWait lifts the deadline for a read that waits for notifications. It returns false once endWait was called.
+func (c *timedConn) beginWait() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.waitIsOver {
+		c.timeout, c.isWaiting = 0, true
+		_ = c.SetDeadline(time.Time{})
+	}
+	return !c.waitIsOver
+}
+
+// endWait interrupts the read that follows beginWait. The connection remains usable, also with TLS.
+func (c *timedConn) endWait() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.waitIsOver = true
+	if c.isWaiting {
+		_ = c.SetReadDeadline(time.Unix(1, 0))
+	}
+}
+
+// forgetWait undoes endWait, after the read has returned.
+func (c *timedConn) forgetWait() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isWaiting, c.waitIsOver = false, false
+	_ = c.SetDeadline(time.Time{})
 }
 
 func (c *timedConn) extendDeadline() {

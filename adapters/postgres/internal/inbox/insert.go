@@ -58,6 +58,7 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	w.facts.last.Item = max(w.facts.last.Item, ids[n-1]) // an import may have raised it further
 	w.facts.countersChanged = true
 	w.facts.recordInserts(queue, int64(n), ids[n-1])
+	w.tx.HintAfterCommit(queue, n)
 	return w.tx.Call("tundish_insert_items", queue, ids[n-1], ids, created, nullable.Array(expires), nullable.Array(keys), payloads)
 }
 

@@ -144,6 +144,7 @@ func (w *laneWriter) Insert(e outbox.Entry) error {
 		return err
 	}
 	w.entryCount++
+	w.tx.HintAfterCommit(storage.OutboxTopic, 1)
 	values := append(stateFields(&e), waitingSince(e), []byte(e.Text), []byte(e.Model))
 	return w.write("INSERT INTO outbox_entry ("+stateColumns+", since_ms, prompt, model) VALUES ("+placeholders(len(values))+")", values...)
 }

@@ -53,6 +53,7 @@ BEGIN
       ('TABLE', 'tundish_failure',        '{item, subscription, number, round_ended}'),
       ('TABLE', 'tundish_receipt',        '{client, token, expires, results}'),
       ('TABLE', 'tundish_request',        '{arrived, token, latest, version, run, served}'),
+      ('TABLE', 'tundish_waiter',         '{topic, since, waiter_group, listener, tag}'),
       ('TYPE',  'tundish_publish_call',   '{_receipt, _plain_room}'),
       ('TYPE',  'tundish_publish_result', '{results, outcomes, states}'),
       ('TYPE',  'tundish_turn_call',      '{_sub, _granted_after}'),
@@ -201,6 +202,17 @@ ALTER TABLE tundish_request
   ALTER publish_answer SET STORAGE EXTERNAL, ALTER turn_answer SET STORAGE EXTERNAL;
 CREATE INDEX tundish_request_arrived ON tundish_request (arrived, token);
 
+-- Each row asks for one notification about a topic (PG-11.2). listener names a process's channel and its lock, and tag
+-- is the notification's payload. since is in Unix microseconds. No row is of use after a crash or a failover.
+CREATE UNLOGGED TABLE tundish_waiter (
+  topic        text    COLLATE "C" NOT NULL,
+  since        bigint  NOT NULL,
+  waiter_group text    NOT NULL,
+  listener     integer NOT NULL,
+  tag          bigint  NOT NULL
+) WITH (vacuum_truncate = off);
+CREATE INDEX tundish_waiter_topic ON tundish_waiter (topic, since);
+
 -- The new tables take over rows of ack, and requests hold payloads like item. So each role gets the rights that it has there.
 DO $$
 DECLARE
@@ -208,7 +220,7 @@ DECLARE
 BEGIN
   FOR _grant IN
     SELECT privilege_type, tables, COALESCE(NULLIF(grantee, 0)::regrole::text, 'PUBLIC') AS role
-    FROM (VALUES ('ack'::regclass, 'tundish_state, tundish_failure, tundish_receipt'), ('item', 'tundish_request')) AS heirs (model, tables)
+    FROM (VALUES ('ack'::regclass, 'tundish_state, tundish_failure, tundish_receipt, tundish_waiter'), ('item', 'tundish_request')) AS heirs (model, tables)
       JOIN pg_class ON oid = model, aclexplode(relacl)
     WHERE grantee <> relowner
   LOOP

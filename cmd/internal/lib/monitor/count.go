@@ -3,6 +3,8 @@ package monitor
 import (
 	"context"
 	"time"
+
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // These bound the time between two queries of a Count.
@@ -11,21 +13,39 @@ const (
 	maxQueryInterval = time.Second // so that an agent gets its mail within two seconds
 )
 
+// commitGrace is how long a caller's transaction is given to commit a message that it has announced.
+const commitGrace = 10 * time.Millisecond
+
 // Count is the counterpart of Events for a database on a server. It polls the number of commits:
-// often while that changes, and then less and less often.
+// often while that changes, and then less and less often. The store's hints end a pause early.
 type Count struct {
 	commits   func(context.Context) (int64, error)
 	lastCount int64
 	pause     time.Duration
+
+	await      func() // asks for a wake-up of waiter
+	stop       func() // withdraws that request
+	waiter     *storage.Waiter
+	isAwaiting bool
+	awaitedAt  time.Time
 }
 
-// NewCount begins to monitor a database. commits returns the number of its commits.
-func NewCount(commits func(context.Context) (int64, error)) *Count {
-	return &Count{commits: commits, pause: minQueryInterval}
+// NewCount begins to monitor a database. commits returns the number of its commits. await is
+// [storage.Capabilities.Await], and may be nil.
+func NewCount(commits func(context.Context) (int64, error), await func(context.Context, *storage.Waiter)) *Count {
+	untilClosed, stop := context.WithCancel(context.Background())
+	c := &Count{commits: commits, pause: minQueryInterval, stop: stop, waiter: storage.NewWaiter(storage.AnyQueue, "")}
+	if await != nil {
+		c.await = func() { await(untilClosed, c.waiter) }
+	}
+	return c
 }
 
 // Close ends the monitor.
-func (c *Count) Close() error { return nil }
+func (c *Count) Close() error {
+	c.stop()
+	return nil
+}
 
 // Next blocks until the caller should probe the database: after a commit, after a failed query, and
 // about every two seconds in any case, because messages become due without a commit. With soon, it
@@ -36,7 +56,7 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 	}
 
 	for waited := time.Duration(0); waited < maxInterval; {
-		if err := sleepFor(ctx, c.pause); err != nil {
+		if wasWoken, err := c.sleep(ctx); wasWoken || err != nil {
 			return err
 		}
 		waited += c.pause
@@ -55,4 +75,34 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 		}
 	}
 	return nil
+}
+
+// sleep waits for c.pause, or until the store hints at a new item. It asks for a hint at most once in minQueryInterval,
+// so that a busy inbox causes few more probes than polling does.
+func (c *Count) sleep(ctx context.Context) (wasWoken bool, err error) {
+	end := time.After(c.pause)
+	for {
+		var mayAwait <-chan time.Time
+		if c.await != nil && !c.isAwaiting {
+			mayAwait = time.After(max(time.Millisecond, minQueryInterval-time.Since(c.awaitedAt)))
+		}
+		select {
+		case <-ctx.Done():
+			return false, context.Cause(ctx)
+		case <-end:
+			return false, nil
+		case <-mayAwait:
+			c.isAwaiting, c.awaitedAt = true, time.Now()
+			c.await()
+		case why := <-c.waiter.Wakeups():
+			if why == storage.Registered { // the count shows whether a commit was missed
+				return false, nil
+			}
+			c.isAwaiting, c.pause = false, minQueryInterval
+			if why == storage.Expected {
+				return true, sleepFor(ctx, commitGrace)
+			}
+			return true, nil
+		}
+	}
 }

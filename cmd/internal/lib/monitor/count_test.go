@@ -18,7 +18,7 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 		c := NewCount(func(context.Context) (int64, error) {
 			asked++
 			return commits, away
-		})
+		}, nil)
 		next := func(ctx context.Context, soon bool) time.Duration {
 			t.Helper()
 			begun := time.Now()

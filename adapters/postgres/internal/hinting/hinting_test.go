@@ -1,0 +1,30 @@
+package hinting
+
+import (
+	"testing"
+	"time"
+)
+
+// Rules: PG-11.5
+func TestPauseGrowsWhileHintsAreWasted(t *testing.T) {
+	useful, unheard, hurried := Result{WokeWaiter: true}, Result{}, Result{WokeWaiter: true, IsWriting: true}
+	for _, test := range []struct {
+		name   string
+		before Level
+		result Result
+		want   time.Duration
+	}{
+		{"a waiter is woken", freeLevels, useful, 0},
+		{"nobody waits for the second time", freeLevels - 1, unheard, 0},
+		{"nobody waits for the third time", freeLevels, unheard, 2 * time.Millisecond},
+		{"the next write has begun", freeLevels, hurried, 2 * time.Millisecond},
+		{"the pause doubles", freeLevels + 1, unheard, 4 * time.Millisecond},
+		{"the pause is limited", maxLevel, unheard, MaxPause},
+		{"one useful hint shortens the longest pause", Level(maxLevel).After(unheard), useful, 8 * time.Millisecond},
+		{"a second one ends it", Level(maxLevel).After(useful), useful, 0},
+	} {
+		if got := test.before.After(test.result).Pause(); got != test.want {
+			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
+		}
+	}
+}
