@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"log/slog"
-	"strings"
 )
 
 // inboxLog is the [slog.Handler] of an inbox. It prints each warning as a note, with its attributes in parentheses.
@@ -14,15 +13,7 @@ func (l inboxLog) WithAttrs([]slog.Attr) slog.Handler             { return l }
 func (l inboxLog) WithGroup(string) slog.Handler                  { return l }
 
 func (l inboxLog) Handle(_ context.Context, record slog.Record) error {
-	line := strings.TrimPrefix(record.Message, "tundish: ") // a note begins with that anyway
-	var details []string
-	for attr := range record.Attrs {
-		details = append(details, attr.String())
-	}
-	if len(details) > 0 {
-		line += " (" + strings.Join(details, ", ") + ")"
-	}
-
+	line := recordText(record)
 	if before := l.env.BeforeInboxWarning; before != nil {
 		before(line)
 	}

@@ -79,7 +79,7 @@ signal twice.`,
 
 // run starts the worker that the flags describe.
 func (f runFlags) run(cmd *cobra.Command, env *cli.Env) error {
-	options, err := f.options(cmd, env.Stderr)
+	options, err := f.options(cmd, env)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (f runFlags) run(cmd *cobra.Command, env *cli.Env) error {
 }
 
 // options validates the flags, and converts them to a worker's options.
-func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions, err error) {
+func (f runFlags) options(cmd *cobra.Command, env *cli.Env) (o workerOptions, err error) {
 	o = workerOptions{delivers: f.delivers, needsRoute: true}
 	if cmd.Flags().Changed("workers") {
 		n, err := cli.Number("workers", f.workers, 1)
@@ -127,7 +127,7 @@ func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions,
 	default:
 		err = cli.Usage("use debug, info, warn or error", "--log-level %q is unknown", f.level)
 	}
-	o.log = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level}))
+	o.log = env.Logger(level)
 	return o, err
 }
 
