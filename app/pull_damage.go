@@ -15,7 +15,7 @@ import (
 // maxDamageSearch is how many of a reader's unread items are searched for a damaged one.
 const maxDamageSearch = 2000
 
-// explainDamage adds the command that passes a damaged item to a pull's error (SURE-6). It returns err
+// explainDamage adds the command that skips a damaged item to a pull's error (SURE-6). It returns err
 // unchanged if that has another cause, or if the damage is not in the unread items.
 func (p *pullRun) explainDamage(ctx context.Context, err error) error {
 	if domain.CodeOf(err) != domain.Corrupt {
@@ -37,7 +37,7 @@ func (p *pullRun) explainDamage(ctx context.Context, err error) error {
 			if found.last != found.first {
 				text = fmt.Sprintf("the items from %d to %d are damaged", found.first, found.last)
 			}
-			return &domain.Error{Code: domain.Corrupt, Text: text, Err: err, Remedy: p.passRemedy(b, found)}
+			return &domain.Error{Code: domain.Corrupt, Text: text, Err: err, Remedy: p.skipRemedy(b, found)}
 		}
 	}
 	return err
@@ -81,7 +81,7 @@ func (in *Inbox) findDamage(ctx context.Context, b inbox.BoundSubscription) (fou
 	return found
 }
 
-func (p *pullRun) passRemedy(b inbox.BoundSubscription, found damage) string {
+func (p *pullRun) skipRemedy(b inbox.BoundSubscription, found damage) string {
 	program, name := cmp.Or(p.pull.Program, inbox.Program), b.Subscription.Name
 	flags := fmt.Sprintf("--as %s --to %d", b.Binding.Subscriber, found.last+1)
 	command := program + " seek " + name + " " + flags
@@ -90,11 +90,11 @@ func (p *pullRun) passRemedy(b inbox.BoundSubscription, found damage) string {
 	}
 	switch before := found.before; len(before) {
 	case 0:
-		return "or pass the damage with: " + command
+		return "or skip the damaged items with: " + command
 	case 1:
-		return fmt.Sprintf("or read item %d with show, and then pass it and the damage with: %s", before[0], command)
+		return fmt.Sprintf("or read item %d with show, and then skip it and the damaged items with: %s", before[0], command)
 	default:
-		return fmt.Sprintf("or read the %d unread items from %d to %d with show, and then pass them and the damage with: %s",
+		return fmt.Sprintf("or read the %d unread items from %d to %d with show, and then skip them and the damaged items with: %s",
 			len(before), before[0], before[len(before)-1], command)
 	}
 }

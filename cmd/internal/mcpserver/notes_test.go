@@ -38,7 +38,7 @@ func TestToolsReturnTheNotesOfTheCommands(t *testing.T) {
 	h.must(err)
 	want := []string{
 		"the rules of jobs now changed for v too",
-		"leased items that nobody gets again under share all: 1; to get them back, run tundish subscribe jobs --as w --share one --consume on-ack; " +
+		"with share all, these leased items will not be redelivered: 1; to recover them, run tundish subscribe jobs --as w --share one --consume on-ack; " +
 			"then run tundish seek jobs --as w --to 1",
 		`rules of jobs that were not repeated are back at their defaults; to keep them, add: share "one", consume "on-ack"`,
 	}

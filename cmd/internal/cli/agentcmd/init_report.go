@@ -208,7 +208,11 @@ func (c *initCall) printRole(o *setup.Outcome) {
 		c.env.Print("not proven: this follows the documentation of %s but has not been tested\n", o.Host.Title)
 	}
 	if o.Wakes && o.Usable() {
-		c.env.Print("mail wakes idle sessions: each wake-up costs a request to the model, at most one every %s except for messages, and 60 an hour\n", c.every)
+		exempt := "messages, builds and reviews"
+		if c.given("every") { // WAKE-6.2
+			exempt = "messages"
+		}
+		c.env.Print("mail wakes idle sessions: each wake-up costs a request to the model, at most one every %s except for %s, and 60 an hour\n", c.every, exempt)
 	}
 
 	if o.Role != c.request.Role {

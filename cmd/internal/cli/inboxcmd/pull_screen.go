@@ -51,7 +51,7 @@ func (f screenForm) render(plan inbox.Plan) ([]byte, error) {
 }
 
 func (f screenForm) heading(status inbox.Status) string {
-	heading := humanize.Count(status.Delivered, "item") + " of " + status.Subscription + " for " + status.Subscriber
+	heading := humanize.Count(status.Delivered, "item") + " for " + status.Subscriber + " from " + status.Subscription
 	switch {
 	case f.isPeek:
 		return heading + ", left for the next pull"

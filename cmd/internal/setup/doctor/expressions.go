@@ -31,7 +31,7 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Internal, b ap
 		return
 	case b.LastError != "":
 		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
-			"; then, to get all kept items again, including those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
+			"; then, to replay the queue, including the items that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
 	}
 
 	pulled, took, err := timePull(ctx, in, b)
