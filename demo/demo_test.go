@@ -64,9 +64,7 @@ func TestReadmeCommandsWork(t *testing.T) {
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })
 	t.Run("make demo", tryMakeDemo)
-	database := filepath.Join(t.TempDir(), "tour.db")
-	t.Run("commands", func(t *testing.T) { tryCommands(t, binary, database) })
-	t.Run("outbox", func(t *testing.T) { tryOutbox(t, binary, database) })
+	t.Run("commands", func(t *testing.T) { tryCommands(t, binary) })
 	t.Run("worker", tryWorker)
 }
 
@@ -157,15 +155,15 @@ func events(text string) []string {
 	return found
 }
 
-// TestReadmeIsShort keeps the README readable: at most 130 lines, none of them long.
-func TestReadmeIsShort(t *testing.T) {
+// TestReadmeBeginsWithItsCommands keeps the commands for the demo and the tests on the first screen, and all lines short.
+func TestReadmeBeginsWithItsCommands(t *testing.T) {
 	text, err := os.ReadFile("../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-	if len(lines) > 130 {
-		t.Errorf("the README has %d lines", len(lines))
+	if firstScreen := lines[:24]; !slices.Contains(firstScreen, "make demo") || !slices.Contains(firstScreen, "make test") {
+		t.Errorf("the README's first screen lacks make demo or make test:\n%s", strings.Join(firstScreen, "\n"))
 	}
 	for i, line := range lines {
 		if utf8.RuneCountInString(line) >= 120 {
@@ -174,12 +172,12 @@ func TestReadmeIsShort(t *testing.T) {
 	}
 }
 
-// tundishFunction makes a script's commands use the program under test, and the database in its folder.
-const tundishFunction = `tundish() { "$BINARY" --config none.yml --db tour.db "$@"; }` + "\n"
+// tundishFunction makes a script's commands use the program under test, with an empty configuration.
+const tundishFunction = `tundish() { "$BINARY" --config none.yml "$@"; }` + "\n"
 
 // tryCommands runs the commands of the README in turn and compares what they print.
-func tryCommands(t *testing.T, binary, database string) {
-	folder := filepath.Dir(database)
+func tryCommands(t *testing.T, binary string) {
+	folder := t.TempDir()
 	steps := tour(blocks(t, "../README.md", "```console\n"))
 	if len(steps) < 3 {
 		t.Fatalf("found %d commands in the README", len(steps))
@@ -195,22 +193,17 @@ func tryCommands(t *testing.T, binary, database string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := strings.ReplaceAll(string(out), "\r\n", "\n"), s.output; got != want {
+		if got, want := anonymous(strings.ReplaceAll(string(out), "\r\n", "\n")), anonymous(s.output); got != want {
 			t.Errorf("$ %s\nprints\n%s\nand not\n%s", s.command, got, want)
 		}
 	}
 }
 
-// tryOutbox runs the README's commands of the outbox, whose prompt must reach the agent of tryCommands.
-func tryOutbox(t *testing.T, binary, database string) {
-	cmd := exec.CommandContext(t.Context(), "sh", "-euc", tundishFunction+blocks(t, "../README.md", "```sh\n")[2])
-	cmd.Dir = filepath.Dir(database)
-	cmd.Env = append(os.Environ(), "BINARY="+binary)
-
-	out, err := cmd.CombinedOutput()
-	if err != nil || !strings.HasSuffix(string(out), "\nRun the tests again.\n") {
-		t.Errorf("the agent did not get the prompt: %v\n%s", err, out)
-	}
+// anonymous replaces what differs from one reader to the next: a prompt's id, the login name, and the paths in the
+// command that answers a message.
+func anonymous(output string) string {
+	output = regexp.MustCompile(`ob_[0-9a-f-]{36}`).ReplaceAllString(output, "ID")
+	return regexp.MustCompile(`from \S+; to answer: \S*tundish --db \S+/demo\.db( --config \S+)?`).ReplaceAllString(output, "SENDER")
 }
 
 const workerProgram = `package main

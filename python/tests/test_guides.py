@@ -67,6 +67,15 @@ def test_readme(home: pathlib.Path) -> None:
     assert run(sys.executable, checked(home, tasks)) == '[ci#3] {"repo":"web","ok":true}\n'
 
 
+def test_worker_of_the_main_readme(home: pathlib.Path) -> None:
+    (program,) = blocks("README.md", "python")
+    with subprocess.Popen([sys.executable, checked(home, program)], stdout=subprocess.PIPE) as worker:
+        assert worker.stdout
+        line = worker.stdout.readline()
+        worker.terminate()
+    assert line == b"ann\n"
+
+
 def is_acked(item: str) -> bool:
     acks = json.loads(run("tundish", "show", item.strip(), "--json")).get("acks", [])
     return [ack["owner"] for ack in acks] == ["worker"]

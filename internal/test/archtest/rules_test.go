@@ -21,6 +21,9 @@ type rule struct {
 
 func (r rule) String() string { return fmt.Sprintf("%s-%d.%d", r.family, r.group, r.place) }
 
+// groupTitle matches the row that gives a group of rules its title.
+var groupTitle = regexp.MustCompile(`(?m)^\| \*\*([A-Z]+(?:-[A-Z]+)?-[0-9]+)\*\* \| \*\*[^|]+\*\* \|$`)
+
 // rulebook reads the rows of the page, and lists the lines that it cannot read.
 func rulebook(page string) (rules []rule, found []string) {
 	row := regexp.MustCompile(`^\| ([A-Z]+(?:-[A-Z]+)?)-([0-9]+)\.([0-9]+) \| [^|]+ \|$`)
@@ -31,7 +34,7 @@ func rulebook(page string) (rules []rule, found []string) {
 			r.group, _ = strconv.Atoi(cells[2])
 			r.place, _ = strconv.Atoi(cells[3])
 			rules = append(rules, r)
-		} else if !other.MatchString(line) {
+		} else if !other.MatchString(line) && !groupTitle.MatchString(line) {
 			found = append(found, fmt.Sprintf("docs/rules.md:%d: write a rule as | PULL-9.3 | what holds |", i+1))
 		}
 	}
@@ -44,6 +47,22 @@ func repeated(rules []rule) []string {
 	for i, r := range rules {
 		if slices.Contains(rules[:i], r) {
 			found = append(found, fmt.Sprintf("docs/rules.md has %s twice", r))
+		}
+	}
+	return found
+}
+
+// untitled lists the groups of rules that have no title on the page.
+func untitled(page string, rules []rule) []string {
+	seen := map[string]bool{}
+	for _, title := range groupTitle.FindAllStringSubmatch(page, -1) {
+		seen[title[1]] = true
+	}
+	var found []string
+	for _, r := range rules {
+		if group := fmt.Sprintf("%s-%d", r.family, r.group); !seen[group] {
+			seen[group] = true
+			found = append(found, fmt.Sprintf("docs/rules.md has no title for %s; add the row | **%[1]s** | **Title** | above its first rule", group))
 		}
 	}
 	return found
@@ -172,7 +191,7 @@ func TestRulesHaveTests(t *testing.T) {
 		t.Fatalf("found %d rules", len(rules))
 	}
 	files := slices.Concat(sources(t), pages(t))
-	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
+	report(t, slices.Concat(found, repeated(rules), untitled(page, rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
 }
 
 // TestRuleLawsCatch shows each of these laws failing, on rules that the page does
@@ -201,6 +220,8 @@ func TestRuleLawsCatch(t *testing.T) {
 	}
 
 	caught(t, repeated(book("AB-1.1", "AB-1.3", "AB-1.1")), "AB-1.1")
+
+	caught(t, untitled("| **AB-0** | **Times** |\n| **CD-1** | **Items** |\n", good), "no title for AB-1", "no title for EF-1")
 
 	caught(t, untested(good, files[1:]), "no test names AB-0.1", "no test names AB-1.1")
 	needsHost := source{"cmd/internal/test/hosttest/a_test.go", files[0].text}
