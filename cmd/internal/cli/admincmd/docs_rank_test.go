@@ -36,7 +36,7 @@ func TestSearchPutsTheBestGuideFirst(t *testing.T) {
 		{"backup", "maintenance", "Back up and restore"},
 		{"delete a queue", "maintenance", "Delete a queue, a subscription or an agent"},
 		{"priority", "go", "Priority for urgent jobs"},
-		{"every night", "queues", "Every night, from cron"},
+		{"every night", "queues", "Publish a nightly job with cron"},
 		{"dead letters", "queues", "Dead letters"},
 		{"uninstall", "install", "Uninstall"},
 		{"exit codes", "configuration", "Exit codes"},
