@@ -63,7 +63,7 @@ def test_readme(home: pathlib.Path) -> None:
     run("sh", "-euc", command)
     tour, tasks = blocks("python/README.md", "python")
     unread = "nobody has read mail as reviewer yet; the message waits\n"
-    assert run(sys.executable, checked(home, tour), notes=unread) == "safe on the disk as 1\nweb\n"
+    assert run(sys.executable, checked(home, tour), notes=unread) == "published item 1\nweb\n"
     assert run(sys.executable, checked(home, tasks)) == '[ci#3] {"repo":"web","ok":true}\n'
 
 
