@@ -12,13 +12,15 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/bench/internal/delay"
 )
 
 // chatRun is one run of bench/chat on a new database. After its first failure, its methods do nothing.
 type chatRun struct {
 	program, events, schema string
 	direct, distant         string // the database, and the same through proxy
-	proxy                   *delayProxy
+	proxy                   *delay.Proxy
 	replicas                []*chatReplica
 	err                     error
 }
@@ -35,7 +37,7 @@ func newChatRun(ctx context.Context, dir, server, program string) (*chatRun, err
 		return nil, err
 	}
 	r := &chatRun{program: program, schema: fmt.Sprint("chat", time.Now().UnixMicro())}
-	if r.proxy, err = startDelayProxy(ctx, filepath.Join(parsed.Query().Get("host"), ".s.PGSQL.5432"), 5*time.Millisecond); err != nil {
+	if r.proxy, err = delay.Start(ctx, filepath.Join(parsed.Query().Get("host"), ".s.PGSQL.5432"), 5*time.Millisecond); err != nil {
 		return nil, err
 	}
 	r.events, r.direct = filepath.Join(dir, r.schema), server+"&schema="+r.schema
@@ -81,9 +83,9 @@ func (r *chatRun) tell(format string, args ...any) {
 
 // traffic returns the requests and the kB of answers that pass the proxy during do.
 func (r *chatRun) traffic(do func()) (requests, kB float64) {
-	trips, bytes := r.proxy.trips.Load(), r.proxy.bytes.Load()
+	trips, bytes := r.proxy.Trips.Load(), r.proxy.Bytes.Load()
 	do()
-	return float64(r.proxy.trips.Load() - trips), float64(r.proxy.bytes.Load()-bytes) / 1000
+	return float64(r.proxy.Trips.Load() - trips), float64(r.proxy.Bytes.Load()-bytes) / 1000
 }
 
 // await waits until n prompts have had an event, and returns when each has, in milliseconds. It fails if one has had it twice.

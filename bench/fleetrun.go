@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/bench/internal/delay"
 )
 
 const (
@@ -92,13 +94,13 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigure
 	if err := r.command(ctx, server+schema, "fill "+r.words, 0, fullQueue).Run(); err != nil {
 		return got, err
 	}
-	proxy, err := startDelayProxy(ctx, socket, r.trip)
+	proxy, err := delay.Start(ctx, socket, r.trip)
 	if err != nil {
 		return got, err
 	}
 
 	distant := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable", parsed.User, proxy.Addr())
-	began, err := r.runReplicas(ctx, distant+schema, func() { proxy.locked.Store(0) })
+	began, err := r.runReplicas(ctx, distant+schema, func() { proxy.Locked.Store(0) })
 	if err != nil {
 		return got, err
 	}
@@ -116,9 +118,9 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigure
 			delays = append(delays, float64(log.handled[job]-published)/1000)
 		}
 	}
-	got = fleetFigures{rate: r.rate(log, began), tripsPerJob: float64(proxy.trips.Load()) / float64(len(log.handled))}
+	got = fleetFigures{rate: r.rate(log, began), tripsPerJob: float64(proxy.Trips.Load()) / float64(len(log.handled))}
 	if len(publishTimes) > 0 {
-		got.lockedTrips, got.publishTime = float64(proxy.locked.Load())/float64(len(publishTimes)), median(publishTimes)
+		got.lockedTrips, got.publishTime = float64(proxy.Locked.Load())/float64(len(publishTimes)), median(publishTimes)
 		got.delay = median(delays)
 	}
 	return got, nil

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/tundish-go/tundish/bench/internal/delay"
 )
 
 // slowCommits says what makes each commit of the server slower. The zero value changes nothing.
@@ -61,7 +63,7 @@ func (s slowCommits) withStandby(ctx context.Context, dir string, conn *pgx.Conn
 	if err := conn.QueryRow(ctx, "SELECT setting FROM pg_config WHERE name = 'BINDIR'").Scan(&programs); err != nil {
 		return err
 	}
-	proxy, err := startDelayProxy(ctx, filepath.Join(conn.Config().Host, ".s.PGSQL.5432"), s.standby)
+	proxy, err := delay.Start(ctx, filepath.Join(conn.Config().Host, ".s.PGSQL.5432"), s.standby)
 	if err != nil {
 		return err
 	}

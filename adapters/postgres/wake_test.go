@@ -182,11 +182,15 @@ func TestPublishInACallersTransactionHintsOnAnotherConnection(t *testing.T) {
 
 // consume starts a consumer of the queue q, and returns the ids of its jobs.
 func (c client) consume(t *testing.T, handle func(app.Delivery) error) <-chan int64 {
+	return c.consumeAs(t, "work", handle)
+}
+
+func (c client) consumeAs(t *testing.T, subscription string, handle func(app.Delivery) error) <-chan int64 {
 	ids := make(chan int64, 10000)
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
-		err := c.Consume(ctx, app.Consumer{Subscription: "work", Queue: "q"}, func(_ context.Context, d app.Delivery) error {
+		err := c.Consume(ctx, app.Consumer{Subscription: subscription, Queue: "q"}, func(_ context.Context, d app.Delivery) error {
 			ids <- d.ID
 			return handle(d)
 		})

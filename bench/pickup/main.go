@@ -1,4 +1,10 @@
-// Command pickup measures how soon a job starts on PostgreSQL, by the number of idle replicas that wait for it.
+// Command pickup measures how soon an idle service on PostgreSQL starts a job, beside River. It prints the median time
+// from the start of a publish to the start of its handler: with 1, 4 and 16 replicas beside the server, with 1 and 4
+// replicas 1 ms away, and after a short transaction of the application.
+//
+//	BENCH='go run ./bench/pickup' sh bench/server.sh
+//
+// Each replica and the publisher is a process. The two libraries take turns, in several rounds for each row.
 // bench/README.md has the method.
 package main
 
@@ -7,99 +13,141 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math/rand/v2"
+	"net/url"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/bench/internal/delay"
 )
 
-const (
-	queue        = "jobs"
-	timedJobs    = 101
-	longestPause = 400 * time.Millisecond
-)
+// row is one line of the table.
+type row struct {
+	name      string
+	replicas  int
+	isDistant bool
+	publisher string // the publisher's role
+}
+
+func rows() []row {
+	return []row{
+		{name: "1 replica", replicas: 1, publisher: "publish"},
+		{name: "4 replicas", replicas: 4, publisher: "publish"},
+		{name: "16 replicas", replicas: 16, publisher: "publish"},
+		{name: "1 replica, 1 ms away", replicas: 1, isDistant: true, publisher: "publish"},
+		{name: "4 replicas, 1 ms away", replicas: 4, isDistant: true, publisher: "publish"},
+		{name: "1 replica, after `PublishTx`", replicas: 1, publisher: "tx"},
+	}
+}
+
+type options struct {
+	server       string
+	rounds, jobs int
+}
 
 func main() {
-	server := flag.String("server", "", "the PostgreSQL server; bench/server.sh gives it")
+	var o options
+	flag.StringVar(&o.server, "server", "", "the PostgreSQL server; bench/server.sh gives it")
+	flag.IntVar(&o.rounds, "rounds", 3, "how often each library takes its turn in a row")
+	flag.IntVar(&o.jobs, "jobs", 31, "the number of timed jobs in a round")
+	role := flag.String("role", "", "be one process of a round: work, publish or tx")
 	flag.Parse()
-	if err := run(context.Background(), *server); err != nil {
+
+	var err error
+	if *role != "" {
+		err = play(context.Background(), o.server, *role)
+	} else {
+		err = printTable(context.Background(), o)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "pickup:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, server string) error {
-	if server == "" {
+func printTable(ctx context.Context, o options) error {
+	server, err := url.Parse(o.server)
+	if err != nil || o.server == "" {
 		return errors.New("no server is given; run BENCH='go run ./bench/pickup' sh bench/server.sh")
 	}
-	if _, err := fmt.Fprint(os.Stdout, "| replicas | ms from a publish to its handler |\n|---:|---:|\n"); err != nil {
+	proxy, err := delay.Start(ctx, filepath.Join(server.Query().Get("host"), ".s.PGSQL.5432"), time.Millisecond)
+	if err != nil {
 		return err
 	}
-	for _, replicas := range []int{1, 4, 16} {
-		delay, err := medianDelay(ctx, fmt.Sprintf("%s&schema=pickup_%d_%d", server, os.Getpid(), replicas), replicas)
+	distant := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable", server.User, proxy.Addr())
+
+	dir, err := os.MkdirTemp("", "pickup")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	ours, river, err := libraries(ctx, dir, o.server)
+	if err != nil {
+		return err
+	}
+
+	table := "| median ms from a publish to its handler | tundish | River | tundish ÷ River | in single rounds |\n|---|---:|---:|---:|---:|\n"
+	for _, r := range rows() {
+		address := o.server
+		if r.isDistant {
+			address = distant
+		}
+		line, err := r.compare(ctx, o, address, ours, river)
 		if err != nil {
+			return fmt.Errorf("%s: %w", r.name, err)
+		}
+		if _, err := fmt.Fprintln(os.Stdout, table+line); err != nil {
 			return err
 		}
-		if _, err := fmt.Fprintf(os.Stdout, "| %d | %d |\n", replicas, delay.Milliseconds()); err != nil {
-			return err
-		}
+		table = ""
 	}
 	return nil
 }
 
-// medianDelay starts the replicas, and publishes one job at a time.
-func medianDelay(ctx context.Context, database string, replicas int) (_ time.Duration, err error) {
-	publisher, err := open(ctx, database)
+// library returns the command for one process of a round.
+type library func(ctx context.Context, address, role string) *exec.Cmd
+
+// libraries builds River's twin of this program in dir, and creates River's tables.
+func libraries(ctx context.Context, dir, server string) (ours, river library, err error) {
+	self, err := os.Executable()
 	if err != nil {
-		return 0, err
+		return nil, nil, err
 	}
-	defer func() { err = errors.Join(err, publisher.Close()) }()
-
-	var running sync.WaitGroup
-	defer running.Wait()
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-
-	starts := make(chan time.Time, timedJobs)
-	for range replicas {
-		running.Go(func() { stop(work(ctx, database, starts)) })
-		time.Sleep(rand.N(longestPause)) // so that the replicas poll at different moments
+	ours = func(ctx context.Context, address, role string) *exec.Cmd {
+		return exec.CommandContext(ctx, self, "-server", fmt.Sprint(address, "&schema=pickup_", os.Getpid()), "-role", role)
+	}
+	twin := filepath.Join(dir, "river")
+	river = func(ctx context.Context, address, role string) *exec.Cmd {
+		return exec.CommandContext(ctx, twin, address, "pickup "+role, "0", "0")
 	}
 
-	var delays []time.Duration
-	for range timedJobs {
-		time.Sleep(rand.N(longestPause)) // so that a job comes at any moment between two polls
-		published := time.Now()
-		if _, err := publisher.Publish(ctx, tundish.Message{Queue: queue, Payload: []byte(`{"order":42}`)}); err != nil {
-			return 0, err
-		}
-		select {
-		case started := <-starts:
-			delays = append(delays, started.Sub(published))
-		case <-ctx.Done():
-			return 0, context.Cause(ctx)
+	for _, cmd := range []*exec.Cmd{exec.CommandContext(ctx, "go", "build", "-C", "bench/river", "-o", twin), river(ctx, server, "migrate")} {
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return nil, nil, fmt.Errorf("preparing River: %w\n%s", err, out)
 		}
 	}
-	slices.Sort(delays)
-	return delays[len(delays)/2], nil
+	return ours, river, nil
 }
 
-// work is one replica. It has an inbox of its own, so it learns of a job only from the server.
-func work(ctx context.Context, database string, starts chan<- time.Time) error {
-	box, err := open(ctx, database)
-	if err != nil {
-		return err
+// compare runs the row's rounds, and returns its line.
+func (r row) compare(ctx context.Context, o options, address string, ours, river library) (string, error) {
+	var ourDelays, riverDelays, ratios []float64
+	for range o.rounds {
+		ourRound, err := r.measure(ctx, ours, address, o.jobs)
+		if err != nil {
+			return "", err
+		}
+		riverRound, err := r.measure(ctx, river, address, o.jobs)
+		if err != nil {
+			return "", fmt.Errorf("with River: %w", err)
+		}
+		ourDelays, riverDelays = append(ourDelays, ourRound...), append(riverDelays, riverRound...)
+		ratios = append(ratios, median(ourRound)/median(riverRound))
 	}
-	err = box.Consume(ctx, tundish.Consumer{Subscription: "work", Queue: queue}, func(context.Context, tundish.Delivery) error {
-		starts <- time.Now()
-		return nil
-	})
-	return errors.Join(err, box.Close())
+	our, their := median(ourDelays), median(riverDelays)
+	return fmt.Sprintf("| %s | %.1f | %.1f | %.2f | %.2f–%.2f |", r.name, our, their, our/their, slices.Min(ratios), slices.Max(ratios)), nil
 }
 
-func open(ctx context.Context, database string) (*tundish.Inbox, error) {
-	return tundish.Open(ctx, tundish.Options{Database: database, NoConfig: true})
-}
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }

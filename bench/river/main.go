@@ -6,7 +6,7 @@
 // are there. It prints how many were done in a second, and the median and the 99th percentile in
 // milliseconds. A soak prints the rate of each tenth instead.
 //
-// If the second argument begins with "replica ", it is the twin of bench/replica.
+// If the second argument begins with "replica ", it is the twin of bench/replica, and with "pickup ", of bench/pickup.
 package main
 
 import (
@@ -61,6 +61,10 @@ func run(ctx context.Context, args []string) error {
 
 	if words, ok := strings.CutPrefix(args[1], "replica "); ok {
 		return replica(ctx, args[0], words, clients, n)
+	}
+
+	if role, ok := strings.CutPrefix(args[1], "pickup "); ok {
+		return pickup(ctx, args[0], role)
 	}
 
 	config, err := pgxpool.ParseConfig(args[0])

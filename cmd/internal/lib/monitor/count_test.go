@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // A commit is noticed within a quarter of a second while there is something, and within a
@@ -56,4 +58,47 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 			t.Errorf("the end was noticed after %v", took)
 		}
 	})
+}
+
+// Rules: PG-11.2, PG-11.5
+func TestHintEndsAPauseAtMostFourTimesASecond(t *testing.T) {
+	for why, want := range map[storage.Wakeup]time.Duration{storage.Added: 0, storage.Expected: commitGrace} {
+		synctest.Test(t, func(t *testing.T) {
+			var hints []time.Time
+			c := NewCount(func(context.Context) (int64, error) { return 0, nil }, func(_ context.Context, w *storage.Waiter) {
+				hints = append(hints, time.Now())
+				w.Wake(why)
+			})
+			for begun := time.Now(); time.Since(begun) < 10*time.Second; {
+				if err := c.Next(t.Context(), false); err != nil || time.Since(hints[len(hints)-1]) != want {
+					t.Fatalf("Next returned %v after the hint %c: %v", time.Since(hints[len(hints)-1]), why, err)
+				}
+			}
+			if len(hints) != 41 {
+				t.Errorf("it asked for %d hints in ten seconds", len(hints))
+			}
+		})
+	}
+}
+
+// Rules: PG-11.2
+func TestCommitIsNoticedAsSoonAsBeforeIfAllHintsAreLost(t *testing.T) {
+	delays := func(await func(context.Context, *storage.Waiter)) (delays [20]time.Duration) {
+		synctest.Test(t, func(t *testing.T) {
+			var commits int64
+			c := NewCount(func(context.Context) (int64, error) { return commits, nil }, await)
+			for n := range delays {
+				commits += int64(n % 3 / 2)
+				begun := time.Now()
+				if err := c.Next(t.Context(), false); err != nil {
+					t.Fatal(err)
+				}
+				delays[n] = time.Since(begun)
+			}
+		})
+		return delays
+	}
+	if lost, polled := delays(func(context.Context, *storage.Waiter) {}), delays(nil); lost != polled {
+		t.Errorf("with lost hints, Next took %v, and with polling alone %v", lost, polled)
+	}
 }

@@ -1,4 +1,5 @@
-package main
+// Package delay makes a PostgreSQL server on this machine seem far away.
+package delay
 
 import (
 	"bytes"
@@ -8,25 +9,25 @@ import (
 	"time"
 )
 
-// delayProxy is a port on loopback at which a server seems far away. It delays only the answers,
+// Proxy is a port on loopback at which a server seems far away. It delays only the answers,
 // by the whole round trip, because Go cannot sleep for half a millisecond.
-type delayProxy struct {
+type Proxy struct {
 	net.Listener
 	socket string
 	trip   time.Duration
-	trips  atomic.Int64 // the writes of clients
-	bytes  atomic.Int64 // of the answers
-	locked atomic.Int64 // the answers after which a write transaction stayed open
+	Trips  atomic.Int64 // the writes of clients
+	Bytes  atomic.Int64 // of the answers
+	Locked atomic.Int64 // the answers after which a write transaction stayed open
 }
 
-// startDelayProxy serves a Unix socket until ctx ends.
-func startDelayProxy(ctx context.Context, socket string, trip time.Duration) (*delayProxy, error) {
+// Start serves a Unix socket until ctx ends.
+func Start(ctx context.Context, socket string, trip time.Duration) (*Proxy, error) {
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	context.AfterFunc(ctx, func() { _ = listener.Close() })
-	p := &delayProxy{Listener: listener, socket: socket, trip: trip}
+	p := &Proxy{Listener: listener, socket: socket, trip: trip}
 	go func() {
 		for client, err := p.Accept(); err == nil; client, err = p.Accept() {
 			go p.serve(ctx, client)
@@ -35,7 +36,7 @@ func startDelayProxy(ctx context.Context, socket string, trip time.Duration) (*d
 	return p, nil
 }
 
-func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
+func (p *Proxy) serve(ctx context.Context, client net.Conn) {
 	defer client.Close()
 	server, err := new(net.Dialer).DialContext(ctx, "unix", p.socket)
 	if err != nil {
@@ -57,7 +58,7 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 	go func() {
 		defer server.Close()
 		readEach(client, func(data []byte) {
-			p.trips.Add(1)
+			p.Trips.Add(1)
 			if bytes.Contains(data, []byte("BEGIN")) {
 				writes.Store(!bytes.Contains(data, []byte("READ ONLY")))
 			}
@@ -69,9 +70,9 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 		time.Sleep(time.Until(a.due)) // the distance
 		const readyInTransaction = "Z\x00\x00\x00\x05T"
 		if writes.Load() && bytes.HasSuffix(a.data, []byte(readyInTransaction)) {
-			p.locked.Add(1)
+			p.Locked.Add(1)
 		}
-		p.bytes.Add(int64(len(a.data)))
+		p.Bytes.Add(int64(len(a.data)))
 		_, _ = client.Write(a.data)
 	}
 }
