@@ -16,16 +16,18 @@ func Backup(env *cli.Env) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
-		Short: "Copy the whole database to a file",
-		Long: `Copy the whole database, inbox and outbox, to a file for "tundish restore". The
-database can stay in use. The copy is itself a database, readable only by its
-owner. Unlike other commands, backup never upgrades an earlier release's file.
+		Short: "Back up the entire database to a file",
+		Long: `Copy the entire database, including the inbox and the outbox, to a file that you
+can pass to "tundish restore". You can back up a database while it's in use. The
+copy is itself a database, and only its owner can read it. Unlike other
+commands, backup never upgrades a file from an earlier release.
 
-FILE appears only once the copy is complete and on disk, so an interrupted
-backup leaves nothing behind. Replacing an existing file requires --force.
+FILE is created only after the copy is complete and on disk, so an interrupted
+backup leaves nothing behind. To replace an existing file, pass --force.
 
-The copy is checked as "tundish restore" would check it. If it fails, FILE stays
-as it was, the copy is kept under another name, and the exit code is 1.`,
+The copy goes through the same checks that "tundish restore" runs. If it fails
+them, FILE is left unchanged, the copy is saved under a different name, and the
+command exits with 1.`,
 		Example: "  tundish backup tundish-backup.db\n  tundish backup tundish-backup.db --force --json",
 		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -18,15 +18,16 @@ import (
 func Check(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "check",
-		Short: "Check the configuration, the rules and the database",
-		Long: `Check the configuration, the stored rules and their expressions, and the
-database. Prints ok, or lists the problems on standard error and exits 1. Like
-most commands, it first upgrades an SQLite file from an earlier release.
+		Short: "Check the configuration, subscriptions and database",
+		Long: `Check the configuration, the database, and the stored subscription settings and
+their expressions. The command prints ok, or lists the problems on standard
+error and exits with 1. Like most commands, it first upgrades an SQLite file
+that was created by an earlier release.
 
-Warnings also go to standard error, but do not affect the exit code. They cover
-a duration without a unit, a missing database, and loose permissions, except on
-shared folders such as /tmp. For a health check, use "tundish doctor", which
-fails without a database.`,
+Warnings also go to standard error, but don't affect the exit code. You get a
+warning for a duration without a unit, a missing database, or overly permissive
+file modes (except on shared directories such as /tmp). For a health check, use
+"tundish doctor", which fails if the database is missing.`,
 		Example: "  tundish check\n  tundish check --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -22,12 +22,15 @@ func Delete(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
 		Short: "Delete a subscription with its positions and acks",
-		Long: `Delete a subscription with its subscribers, positions, acks, notes and leases.
-The items of its queue stay; "tundish purge QUEUE" deletes them. On a terminal
-the command asks first; elsewhere it exits 2 without --yes.
+		Long: `Delete a subscription, along with its subscribers, read positions, acks, notes
+and leases. The items in its queue are kept; to delete them, run
+"tundish purge QUEUE".
 
-The database is then compacted to erase the data, which takes about as long as
-copying the file.`,
+On a terminal, the command asks for confirmation. Otherwise, it exits with 2
+unless you pass --yes.
+
+Afterward, the database is compacted to erase the data, which takes about as
+long as copying the file.`,
 		Example: "  tundish delete builds --yes\n  tundish delete builds --yes --json",
 		Args:    cli.Operands("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -53,7 +56,7 @@ copying the file.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask; needed without a terminal")
+	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt; required without a terminal")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -28,16 +28,16 @@ func Export(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "export [FILE]",
 		Short: "Write the inbox as JSON lines",
-		Long: `Write a consistent snapshot of the inbox as JSON lines. Without FILE, or with -,
-write to standard output.
+		Long: `Write a consistent snapshot of the inbox as JSON lines. If FILE is omitted or is
+-, the snapshot is written to standard output.
 
-An export contains a header, subscriptions and their subscribers, items with
-their acks, leases and failures, dedupe ids, scheduled items, the progress of
-periodic jobs, and an end line that marks it complete. Payloads are copied
-exactly. To include the outbox, use "tundish backup".
+An export contains a header, subscriptions and their subscribers, items (with
+their acks, leases and failures), dedupe ids, scheduled items and the progress
+of periodic jobs. A final line marks the export as complete. Payloads are copied
+exactly. To include the outbox, use "tundish backup" instead.
 
-The file is readable only by its owner. Replacing an existing file requires
---force, and is refused if there is no database.`,
+Only the file's owner can read it. To replace an existing file, pass --force.
+The command refuses to replace a file if the database doesn't exist.`,
 		Example: "  tundish export inbox.ndjson\n  tundish export --queue ci | gzip >ci.ndjson.gz",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,7 +58,7 @@ The file is readable only by its owner. Replacing an existing file requires
 			return exportToFile(cmd.Context(), env, flags, path)
 		},
 	})
-	cmd.Flags().StringVar(&flags.queue, "queue", "", "only this `QUEUE`, with the subscriptions to it")
+	cmd.Flags().StringVar(&flags.queue, "queue", "", "export only this `QUEUE` and its subscriptions")
 	cmd.Flags().BoolVar(&flags.force, "force", false, "replace the file if it exists")
 	env.AddJSON(cmd)
 	return cmd

@@ -22,13 +22,17 @@ func Import(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import [FILE]",
 		Short: "Load an exported inbox",
-		Long: `Import an export. Without FILE, or with -, read standard input. The database
-must have no items or subscriptions. Ids, positions, acks, leases, the failures
-of jobs and the progress of periodic jobs are preserved, and no id is reused
-later. If any line is invalid, nothing is stored.
+		Long: `Load a file created by "tundish export". If FILE is omitted or is -, the export
+is read from standard input. The database must not contain any items or
+subscriptions.
 
---items publishes only the items, under new ids, into any database. Expired and
-scheduled items are skipped and counted on standard error.`,
+Ids, read positions, acks, leases, job failures and the progress of periodic
+jobs are preserved, and no id is reused later. If any line is invalid, nothing
+is imported.
+
+--items publishes only the items, with new ids, and works with any database.
+Expired and scheduled items are skipped, and their counts are printed on
+standard error.`,
 		Example: "  tundish import inbox.ndjson\n  gunzip -c ci.ndjson.gz | tundish import --items",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -42,7 +46,7 @@ scheduled items are skipped and counted on standard error.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&items, "items", false, "only publish the items, under new ids")
+	cmd.Flags().BoolVar(&items, "items", false, "publish only the items, with new ids")
 	env.AddJSON(cmd)
 	return cmd
 }

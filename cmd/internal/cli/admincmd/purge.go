@@ -29,20 +29,22 @@ func Purge(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "purge QUEUE [--before TIME]",
 		Short: "Delete the items of a queue",
-		Long: `Delete a queue's items, read or not, with their acks and leases, and its
-scheduled items. Items published during the purge are kept. On a terminal the
-command asks first; elsewhere it exits 2 without --yes.
+		Long: `Delete a queue's items, both read and unread, along with their acks and leases
+and the queue's scheduled items. Items that are published during the purge are
+kept. On a terminal, the command asks for confirmation. Otherwise, it exits
+with 2 unless you pass --yes.
 
---before deletes only older items and keeps scheduled ones. TIME is a timestamp
-such as 2026-01-31T09:30:00Z, @UNIX_SECONDS, or an age such as 2d.
+--before deletes only the items created before TIME, and keeps scheduled items.
+TIME is a timestamp such as 2026-01-31T09:30:00Z, @UNIX_SECONDS, or an age such
+as 2d.
 
---dry-run needs no --yes. It prints how many items would be deleted and, for
-each subscriber, how many of them are undelivered (unread=) or leased (leased=).
-These counts ignore filters. With --share one, a line named - covers all
-subscribers.
+--dry-run prints how many items would be deleted and, for each subscriber, how
+many of those are undelivered (unread=) or leased (leased=). These counts ignore
+filters. With --share one, a single line named - covers all subscribers. A dry
+run doesn't require --yes.
 
-Deleted items do not count as dropped, and their ids are not reused. The
-database is then compacted to erase the data, which takes about as long as
+Deleted items do not count as dropped, and their ids aren't reused. Afterward,
+the database is compacted to erase the data, which takes about as long as
 copying the file.`,
 		Example: `  tundish purge ci --before 30d --dry-run
   tundish purge ci --before 2026-01-31T00:00:00Z --yes
@@ -61,9 +63,9 @@ copying the file.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&flags.before, "before", "", "only items created before this `TIME`")
-	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "delete nothing; print what would be deleted, and who has not read it")
-	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask; needed without a terminal")
+	cmd.Flags().StringVar(&flags.before, "before", "", "delete only items created before this `TIME`")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "show what would be deleted and who hasn't read it, without deleting anything")
+	cmd.Flags().BoolVar(&flags.yes, "yes", false, "skip the confirmation prompt; required without a terminal")
 	env.AddJSON(cmd)
 	return cmd
 }

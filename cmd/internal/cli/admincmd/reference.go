@@ -31,8 +31,8 @@ func Reference(*cli.Env) *cobra.Command {
 // reference returns the help of all commands as one Markdown page.
 func reference(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString("# Commands\n\nMade from the commands' own help by `make docs`: change it there.\n")
-	b.WriteString("`tundish COMMAND --help` prints the same, and `tundish gen-man DIR` writes it as manual pages.\n\n")
+	b.WriteString("# Commands\n\n`make docs` generates this page from the commands' built-in help, so make any changes there.\n")
+	b.WriteString("`tundish COMMAND --help` prints the same text, and `tundish gen-man DIR` writes it as man pages.\n\n")
 	pages := helpPages(root)
 	for _, page := range pages[1:] {
 		title := page.CommandPath()
@@ -64,7 +64,7 @@ func referencePage(b *strings.Builder, cmd *cobra.Command) {
 		referenceFlags(b, "flag", cmd.NonInheritedFlags())
 		return
 	}
-	referenceFlags(b, "flag of every command", cmd.PersistentFlags())
+	referenceFlags(b, "global flag", cmd.PersistentFlags())
 }
 
 func referenceFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {

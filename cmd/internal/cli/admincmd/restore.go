@@ -17,19 +17,21 @@ func Restore(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Replace the database with a backup",
-		Long: `Replace the whole database, inbox and outbox, with a backup, after checking the
-backup. The database can be in use, or damaged. Its previous contents are saved
-beside it, and the command prints that file's name. It asks for confirmation
-only on a terminal.
+		Long: `Check a backup, and then replace the entire database with it, including the
+inbox and the outbox. This works even if the database is in use or damaged. The
+previous contents are saved to a file next to the database, and the command
+prints that file's name. It asks for confirmation only on a terminal.
 
-Positions, acks and leases revert to the backup, so items delivered since then
-are redelivered. Items published since then are only in the saved file. Ids are
-not reused: if the last ones are unknown, as on a new disk, they skip ahead.
+Read positions, acks and leases revert to their state in the backup, so items
+delivered since the backup are delivered again. Items published since the backup
+exist only in the saved file. Ids are never reused. If the most recent ids are
+unknown, for example on a new disk, numbering skips ahead.
 
-Outbox workspaces are paused if a worker could still send their prompts, because
-those may have been sent or dismissed since the backup. Review them with
-"tundish outbox list", then run "tundish outbox unpark WORKSPACE". A route with
-a verifier first checks whether they arrived.`,
+Outbox workspaces are paused if they contain prompts that a worker could still
+send, because those prompts may have been sent or dismissed since the backup.
+Review them with "tundish outbox list", and then run
+"tundish outbox unpark WORKSPACE". If a route has a verifier, it first checks
+whether the prompts arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
 		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,7 +66,7 @@ a verifier first checks whether they arrived.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -23,18 +23,18 @@ func Retention(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retention [QUEUE]",
 		Short: "Show how many items a queue keeps, and for how long",
-		Long: `With QUEUE on a terminal, or with --all, show the limits that apply when you
-publish, and where they come from: your configuration, the default, or another
-owner.
+		Long: `With QUEUE on a terminal, or with --all, show the retention limits that apply
+when you publish, and where each one comes from: your configuration, the default
+or another owner.
 
-Otherwise, list only the limits that keep more than 10,000 items, with the
-configuration that set each one, which is its owner. The database remembers such
-a limit when its owner publishes to the queue. From then on, the limit also
-applies to publishers whose own configuration has no entry for the queue.
+Otherwise, list only the limits that keep more than 10,000 items, along with
+each limit's owner, which is the configuration that set it. The database records
+such a limit when its owner publishes to the queue. From then on, the limit also
+applies to publishers whose own configuration has no entry for that queue.
 
-To drop your own limit, remove its entry from your configuration and publish
-again. Use --forget for an owner that no longer publishes. Later publishes then
-remove the items that no other limit keeps.
+To remove your own limit, delete its entry from your configuration and publish
+again. If an owner no longer publishes, use --forget to remove its limit.
+Subsequent publishes then delete any items that no other limit retains.
 
 In piped output and with --json, max_age is in seconds, and 0 means no limit.`,
 		Example: "  tundish retention ci\n  tundish retention --all --json\n  tundish retention audit --forget build-1:/etc/tundish.yml",
@@ -59,8 +59,8 @@ In piped output and with --json, max_age is in seconds, and 0 means no limit.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&owner, "forget", "", "remove the limit that this `OWNER` holds on the queue")
-	cmd.Flags().BoolVar(&all, "all", false, "also list the limits of your configuration, and the default")
+	cmd.Flags().StringVar(&owner, "forget", "", "remove the limit that this `OWNER` set for the queue")
+	cmd.Flags().BoolVar(&all, "all", false, "also list the limits in your configuration, and the default")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -17,11 +17,12 @@ func Vacuum(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vacuum",
 		Short: "Compact the database and erase deleted data",
-		Long: `Compact the database and erase deleted data from its files. Readers are not
-blocked. Writers wait about as long as it takes to copy the file.
+		Long: `Compact the database and erase deleted data from its files. Readers aren't
+blocked, but writers wait for about as long as it takes to copy the file.
 
-The write-ahead log cannot be truncated while it is being read. If a reader
-holds it for more than five seconds, the command reports that and exits 1.`,
+The WAL file can't be truncated while another process is reading it. If a reader
+holds it for more than five seconds, the command reports an error and exits
+with 1.`,
 		Example: "  tundish vacuum\n  tundish vacuum --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

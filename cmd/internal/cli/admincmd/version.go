@@ -17,7 +17,7 @@ import (
 func Version(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:     "version",
-		Short:   "Print the version, the database driver and SQLite's version",
+		Short:   "Print the version, database driver and SQLite version",
 		Example: "  tundish version\n  tundish version --json",
 		Args:    cli.Operands(),
 		RunE: func(*cobra.Command, []string) error {
@@ -30,7 +30,7 @@ func Version(env *cli.Env) *cobra.Command {
 			return nil
 		},
 	})
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print it as JSON")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print the result as JSON")
 	return cmd
 }
 

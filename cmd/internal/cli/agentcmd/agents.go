@@ -20,19 +20,21 @@ func Agents(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "agents",
 		Short: "List the agents and their unread mail",
-		Long: `List all subscribers with their unread items (after filtering), the age of the
-oldest, their leases, their last delivery and today's wake-ups. When piped, ages
-are in seconds.
+		Long: `List all subscribers, with their unread items (after filtering), the age of the
+oldest unread item, their leases, their last delivery and the number of wake-ups
+today. When piped, ages are in seconds.
 
-LISTENING is yes if mail would wake a session. Otherwise mail waits for the
-next prompt of a session, or for the next pull of a subscriber without one, such
-as a worker. For a person, it says "you" or "web page".
+LISTENING is yes if mail would wake a session. Otherwise, mail waits until the
+session's next prompt or, for a subscriber that has no session (such as a
+worker), until its next pull. For a person, the column shows "you" or
+"web page".
 
-Sessions on this machine are shown with their host, folder, branch and state:
-working, idle, waiting for a reply or at a dialog, limited until its usage limit
-resets, stopped by an error, paused, or closed. Any other branches that an open
-session has pushed are listed with it. A closed session stays listed for a week,
-or as long as it has unread messages.`,
+Sessions on this machine are listed with their host, directory, branch and
+state. A session can be working, idle, waiting for a reply, waiting at a dialog,
+limited until its usage limit resets, stopped by an error, paused or closed. If
+an open session has pushed other branches, those are listed too. A closed
+session remains in the list for a week, or for as long as it has unread
+messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -11,15 +11,19 @@ import (
 func CI(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ci",
-		Short: "Ask to be woken when the checks of your push have finished",
-		Long: `Ask for the result of the checks of the current commit, and return at once.
-Run it in an agent's session after a push, then end the turn. Mail wakes the
-session at the first failure, and with the verdict when all checks have finished.
-The verdict names what failed, was skipped, waits for approval or cannot be seen.
-Until the checks pass, the request also covers reruns and the session's next push
-of the branch. It stays open while the machine sleeps or its server is down.
+		Short: "Wake this session when the checks for its push finish",
+		Long: `Request the check results for the current commit, and return immediately. An
+agent runs this in its session after pushing, and then ends its turn.
 
-This needs "tundish init --watch --wake". See "tundish docs ci".`,
+Mail wakes the session when the first check fails, and with the final verdict
+when all checks finish. The verdict lists any checks that failed, were skipped,
+are waiting for approval or aren't visible to tundish.
+
+Until the checks pass, the request also covers reruns and the session's next
+push to the branch. It remains active while your machine is asleep or the Git
+server is down.
+
+This command requires "tundish init --watch --wake". See "tundish docs ci".`,
 		Example: `  git push && tundish ci`,
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -26,26 +26,28 @@ func Doctor(env *cli.Env) *cobra.Command {
 	var all bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "doctor [HOST]",
-		Short: "Find out why mail does not arrive",
-		Long: `Find out why mail does not arrive, and what to do about it.
+		Short: "Find out why mail isn't arriving",
+		Long: `Find out why mail isn't arriving, and how to fix it.
 
-doctor checks the configuration, database, disk and clock; stalled subscribers;
-dead and dropped items; failing or slow expressions; logins at servers; red
-branches; user and project hooks; and permissions or sandboxes that would block
-an agent's reply. Each line starts with ok, note, wrong or unknown. On a
-terminal, problems come first, and one line sums up the checks that passed. With
+doctor checks the configuration, database, disk and clock. It looks for stalled
+subscribers, dead letters, dropped items, failing or slow expressions, and
+branches with failing checks. It also checks your user and project hooks, and
+any permissions or sandboxes that would block an agent's reply. If you specify
 HOST, a missing hook for that host is an error.
 
-With PostgreSQL, it also checks the server and prints the SQL that grants others
-access.
+It tests your login to each Git server in watch.hosts and, if notifications are
+enabled, sends a test notification. With PostgreSQL, it also checks the database
+server and prints the SQL that grants access to other users.
 
-If another tool has restored the database, run "tundish doctor --restored" once.
-This prevents id reuse and parks prompts that may already have been sent.
+Each line starts with ok, note, wrong or unknown. On a terminal, problems are
+listed first, and the checks that passed are summarized in one line.
 
-It tries the login at each server in watch.hosts. If notifications are on, it
-sends a test.
+If you restored the database with another tool, run "tundish doctor --restored"
+once. This prevents ids from being reused and pauses prompts that may already
+have been sent.
 
-Exits 1 if something is wrong. Items and positions do not change.`,
+Exits with 1 if something is wrong. doctor doesn't change items or read
+positions.`,
 		Example: "  tundish doctor\n  tundish doctor codex --all\n  tundish doctor --json",
 		Args:    cli.Operands("[HOST]"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -71,8 +73,8 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 			return printDiagnosis(env, result, all)
 		},
 	})
-	cmd.Flags().BoolVar(&all, "all", false, "list the checks that passed on a terminal too")
-	cmd.Flags().BoolVar(&options.Restored, "restored", false, "prepare a database that another tool has restored")
+	cmd.Flags().BoolVar(&all, "all", false, "on a terminal, also list the checks that passed")
+	cmd.Flags().BoolVar(&options.Restored, "restored", false, "prepare a database that was restored with another tool")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -40,7 +40,7 @@ type initCall struct {
 func Init(env *cli.Env) *cobra.Command {
 	c := &initCall{env: env}
 	cmd := &cobra.Command{
-		Use:   "init [HOST] [--as WHO] [--watch] [--gitlab HOST] [--gitea HOST] [--wake] [--allow] [--instructions] [--user | --project] [--print | --remove | --check]",
+		Use:   "init [HOST] [--as WHO] [--watch] [--gitlab SERVER] [--gitea SERVER] [--wake] [--allow] [--instructions] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hooks that deliver mail to your agents",
 		Long:  initHelp(),
 		Example: `  tundish init
@@ -67,46 +67,50 @@ func Init(env *cli.Env) *cobra.Command {
 
 // initHelp returns the long help of tundish init.
 func initHelp() string {
-	return `Install the hooks that deliver mail to a host's sessions. Without HOST, set up
-every installed host except gaff:
+	return `Install the hooks that deliver mail to your agents. HOST is the program that an
+agent runs in. If you omit it, init sets up every installed host except gaff:
 
 ` + hostList() + `
-A host marked "not proven" is set up as its documentation describes, but has not
-been tested. HOST may also be the host's command, such as claude.
+You can also specify a host by its command, such as claude. A host marked
+"untested" is set up according to its documentation, but that setup hasn't been
+tested.
 
-On a terminal, plain "tundish init" shows a recommended setup and asks once.
-Elsewhere, and with --yes, it turns on only what these flags name:
+On a terminal, "tundish init" with no arguments shows a recommended setup and
+asks you to confirm it once. Without a terminal, or with --yes, it enables only
+the features that you request with the next four flags. Each feature stays on
+until you turn it off, for example with --wake=false.
 
---watch tells each session about failed builds, reviews and conflicts on its
-branch. While sessions are open, "tundish watch" polls GitHub with GH_TOKEN or
-your gh login, and keeps a laptop awake while agents work or wait for checks.
---gitlab and --gitea also add a server to watch.hosts in the configuration. It
-is polled with your login of glab or tea.
+--watch notifies each session of failed builds, reviews and conflicts on its
+branch. While sessions are open, "tundish watch" polls GitHub using GH_TOKEN or
+your gh login. It also keeps your laptop awake while agents are working or
+waiting for checks. To watch a GitLab or Gitea server too, pass --gitlab SERVER
+or --gitea SERVER. This adds the server to watch.hosts in the configuration, and
+tundish polls it using your glab or tea login.
 
---wake lets mail wake idle sessions of ` + host.WakeableList() + `.
-Each wake-up costs a model request.
+--wake lets mail wake idle sessions. Each wake-up costs a model request. These
+hosts support it: ` + host.WakeableList() + `.
 
---allow lets agents reply without a permission prompt, even in a sandbox. Every
-sandboxed command can then read and forge all mail: see "tundish docs security".
+--allow lets agents reply without a permission prompt, even in a sandbox. Any
+sandboxed command can then read and forge all mail, so read
+"tundish docs security" first.
 
---instructions adds a few lines to your own instructions for the host. They let
-agents fix builds, follow reviews and take tasks from mail without asking you.
-You can edit them.
+--instructions adds a few lines to your personal instructions for the host.
+These lines allow agents to fix builds, address reviews and accept tasks from
+mail without asking you. You can edit them afterward.
 
-These four stay on until you turn them off, for example with --wake=false.
+By default, each session gets its own name, such as app.claude. With
+--recipe github-ci, webhooks about a branch go to the session on that branch.
+With --queue, or with a recipe that isn't about branches, each item goes to just
+one of the sessions. Run "tundish recipes" to list the recipes.
 
-Each session gets its own name, such as app.claude. With --recipe github-ci, the
-webhooks about a branch go to the session on that branch. With --queue, or with
-a recipe that is not about branches, each item goes to one of the sessions.
-"tundish recipes" lists the recipes.
+With --as, sessions share the name WHO instead. A shared name is called a role,
+and init subscribes the role to the queue or recipe. A single hook serves all
+roles, so if the hook already exists, init keeps it and prints the command that
+starts a session as WHO.
 
-With --as, sessions share the name WHO, which is called a role, and init
-subscribes that role to the queue or recipe. One hook serves all roles: if it
-already exists, init keeps it, and prints the command that starts a session as
-WHO.
-
-init leaves your other settings as they are. --print previews its changes, and
---remove reverts them. Only subscriptions and the configuration stay.`
+init doesn't touch your other settings. Use --print to preview its changes and
+--remove to undo them. --remove keeps only your subscriptions and the tundish
+configuration.`
 }
 
 // hostList returns the help's list of the hosts that init can set up.
@@ -115,7 +119,7 @@ func hostList() string {
 	for _, h := range settings.All() {
 		fmt.Fprintf(&list, "    %-12s %s", h.Name, h.Title)
 		if !h.Proven {
-			list.WriteString(" (not proven)")
+			list.WriteString(" (untested)")
 		}
 		list.WriteByte('\n')
 	}
@@ -124,32 +128,32 @@ func hostList() string {
 
 func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	c.given = flags.Changed
-	flags.StringVar(&c.request.Role, "as", "", "the role `WHO` that sessions share, instead of individual names")
-	flags.BoolVar(&c.user, "user", false, "change the user's configuration (the default)")
-	flags.BoolVar(&c.project, "project", false, "change the configuration of this repository, or of this folder if it is in none")
+	flags.StringVar(&c.request.Role, "as", "", "have sessions share the role `WHO` instead of using individual names")
+	flags.BoolVar(&c.user, "user", false, "change your user-level configuration (the default)")
+	flags.BoolVar(&c.project, "project", false, "change the configuration for this repository, or for this directory outside a repository")
 
 	flags.StringVar(&c.request.Queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
 	flags.StringVar(&c.request.Recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
-	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; by default, that of the queue or the recipe")
+	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; defaults to the queue or recipe name")
 	flags.BoolVar(&c.request.NoSubscribe, "no-subscribe", false, "do not change subscriptions")
-	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
+	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that was installed for another role or database")
 
-	flags.BoolVar(&c.watch, "watch", false, "tell each session about the builds and reviews of its branch; uses your login at its server")
-	flags.BoolVar(&c.github, "github", false, "the same as --watch")
+	flags.BoolVar(&c.watch, "watch", false, "notify each session of builds and reviews on its branch, using your Git server login")
+	flags.BoolVar(&c.github, "github", false, "an alias for --watch")
 	c.servers = map[forges.Kind]*[]string{}
 	for _, forge := range forges.Listable() {
-		c.servers[forge.Kind] = flags.StringArray(forge.Names[0], nil, "like --watch, and watch the "+forge.Title+" server `HOST` too; repeatable")
+		c.servers[forge.Kind] = flags.StringArray(forge.Names[0], nil, "enable --watch, and also watch this "+forge.Title+" `SERVER`; repeatable")
 	}
 
-	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
+	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions; each wake-up costs a model request")
 	flags.BoolVar(&c.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
-	flags.BoolVar(&c.instructions, "instructions", false, "tell agents, in your own instructions, what they may do when mail asks for it")
-	flags.StringVar(&c.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
+	flags.BoolVar(&c.instructions, "instructions", false, "add lines to your agent instructions that say which requests in mail agents may act on")
+	flags.StringVar(&c.every, "every", "1m", "with --wake: wake at most once per `DURATION`; messages are always exempt, and so are builds and reviews unless you pass this flag")
 
-	flags.BoolVar(&c.yes, "yes", false, "ask no questions, and turn on only what the flags name")
-	flags.BoolVar(&c.request.Preview, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
-	flags.BoolVar(&c.request.Remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
-	flags.BoolVar(&c.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
+	flags.BoolVar(&c.yes, "yes", false, "skip all prompts, and enable only the features that you request with flags")
+	flags.BoolVar(&c.request.Preview, "print", false, "preview the changes: print the new file, with a diff on standard error; on a terminal, print only the diff")
+	flags.BoolVar(&c.request.Remove, "remove", false, "remove the hook and anything added by --allow and --instructions, but keep subscriptions; with --as, only if the hook is WHO's")
+	flags.BoolVar(&c.check, "check", false, "exit with 0 if the hook is installed and would deliver mail; otherwise, print the reason and exit with 1")
 }
 
 // checkFlags returns an error for flags that cannot be combined.

@@ -106,7 +106,7 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 		o.Notes = append(o.Notes, "the plugin "+o.Before.Plugin+" leaves the mail to this hook")
 	}
 	if !o.Host.Proven {
-		o.Notes = append(o.Notes, "not proven: this setup follows the host's documentation, but has not been tested")
+		o.Notes = append(o.Notes, "untested: this setup follows the host's documentation, but has never been run with the host")
 	}
 
 	for _, note := range o.Notes {
@@ -157,7 +157,7 @@ func (c *initCall) printClosing(report setup.Report) {
 	}
 	if c.suggestsLogin {
 		c.env.Print("to hear of builds: run gh auth login, and then %s\n", c.env.CommandLine(c.githubInit()...))
-		c.printLine("  for GitLab or Gitea, log in with glab or tea, and give --gitlab HOST or --gitea HOST")
+		c.printLine("  for GitLab or Gitea, log in with glab or tea, and pass --gitlab SERVER or --gitea SERVER")
 	}
 
 	for _, o := range report.Hosts {
@@ -205,7 +205,7 @@ func (c *initCall) printLine(line string) {
 // printRole prints what the hook of a role does.
 func (c *initCall) printRole(o *setup.Outcome) {
 	if !o.Host.Proven && !o.Changes[0].IsEmpty() {
-		c.env.Print("not proven: this follows the documentation of %s but has not been tested\n", o.Host.Title)
+		c.env.Print("untested: this setup follows the documentation of %s, but has never been run with it\n", o.Host.Title)
 	}
 	if o.Wakes && o.Usable() {
 		exempt := "messages, builds and reviews"

@@ -21,21 +21,21 @@ func Pause(env *cli.Env) *cobra.Command {
 	var subscription string
 	cmd := &cobra.Command{
 		Use:   "pause [DURATION | --lift] [NAME | --subscription NAME]",
-		Short: "Stop wake-ups for some time, or hold back jobs",
-		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d. The pause
-starts at once. It applies to all your sessions on this machine, or only to those
-whose name or role is NAME, including sessions that you start later.
+		Short: "Pause wake-ups or a job subscription",
+		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d, starting
+now. The pause applies to all your sessions on this machine, including any that
+you start later. Pass NAME to pause only the sessions with that name or role.
 
-Mail still comes with prompts and tool calls, but does not keep a turn going.
-A paused session keeps the jobs that it has, and takes no new ones.
-When the pause ends or is lifted, waiting mail wakes its session. A new pause can
-extend an earlier one, but never shortens it.
+During a pause, mail is still delivered with prompts and tool calls, but it
+doesn't extend a turn. A paused session keeps its current jobs but doesn't take
+new ones. When the pause expires or you lift it, any waiting mail wakes its
+session. A new pause can extend an existing one, but never shortens it.
 
-With --subscription, pause a subscription of jobs instead, on all machines. No
-worker, pull or hook gets a job from it until you run the same command with --lift.
-Running jobs finish, and new ones wait.
+With --subscription, pause a job subscription instead, on all machines. No
+worker, pull or hook receives its jobs until you run the same command with
+--lift. Running jobs finish normally, and new jobs wait.
 
-Without arguments, list the pauses.`,
+With no arguments, list the current pauses.`,
 		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift\n  tundish pause --subscription shipping",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if lift {
@@ -71,8 +71,8 @@ Without arguments, list the pauses.`,
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&lift, "lift", false, "end the pause of NAME, or those of all sessions")
-	cmd.Flags().StringVar(&subscription, "subscription", "", "give out no jobs of the subscription `NAME` until --lift")
+	cmd.Flags().BoolVar(&lift, "lift", false, "end the pause for NAME, or for all sessions")
+	cmd.Flags().StringVar(&subscription, "subscription", "", "stop delivering jobs from the subscription `NAME` until --lift")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object for each pause")
 	return cmd
 }

@@ -24,12 +24,12 @@ func Prime(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "prime [--as WHO]",
 		Short: "Print a short introduction for an agent",
-		Long: `Print an introduction to tundish for an agent's context, in at most 700 bytes.
-This needs no configuration or database.
+		Long: `Print an introduction to tundish, at most 700 bytes long, to include in an
+agent's context. This doesn't require a configuration or a database.
 
-With a name, also say who the user and the other agents are, how to write to
-them, and how to hear of builds, in at most 2000 bytes. This reads the database,
-if there is one.`,
+If you provide the agent's name, the introduction also explains who the user and
+the other agents are, how to message them, and how to get build results. This
+version is at most 2000 bytes long, and reads the database if one exists.`,
 		Example: "  tundish prime\n  tundish prime --as reviewer",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -15,11 +15,12 @@ func Reply(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reply ID [TEXT] [--as ME]",
 		Short: "Reply to a message",
-		Long: `Reply to the sender of message ID and print the reply's id. Without TEXT, or
-with -, read it from standard input. On a terminal, it also says who got it.
+		Long: `Reply to the sender of message ID, and print the id of the reply. If TEXT is
+omitted or is -, the reply is read from standard input. On a terminal, the
+output also shows the recipient.
 
-ME defaults to TUNDISH_AS, then the calling session, then the message's
-recipient.`,
+ME defaults to TUNDISH_AS, then the calling session, then the recipient of the
+original message.`,
 		Example: `  tundish reply 17 'yes, merge it'
   tundish reply 17 - <review.md`,
 		Args:              cli.OperandsAndText("ID"),

@@ -15,47 +15,62 @@ func RPC(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rpc [--as WHO]",
 		Short: "Serve the inbox to a program in any language (JSON-RPC)",
-		Long: `Serve the inbox to a program in any language. The program starts this command once and
-writes JSON-RPC 2.0 requests to its standard input, one per line. Each response is a line
-on standard output.
+		Long: `Serve the inbox to a program written in any language. The program starts this
+command once and writes JSON-RPC 2.0 requests to its standard input, one per
+line. Each response is one line on standard output. The command stops when
+standard input is closed, or on SIGTERM or SIGINT.
 
-The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
-consume, finish, job, cancel, dead_letters, unpark, set_paused, list_scheduled,
-unschedule, lookup, agents and version.
+The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack,
+extend, consume, finish, job, cancel, dead_letters, unpark, set_paused,
+list_scheduled, unschedule, lookup, agents and version.
 
-Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
-pull, ack, nack and extend return what the commands print with --json, as an array if it
-can be several lines. send and reply return the id. An error has code and, if somebody
-else has the item, owner and until in its data. Warnings are in "notes", in the result
-or in its rows.
+Parameters are named after the corresponding flags, such as "as",
+"subscription", "key", "dedupe" and "delay". publish, pull, ack, nack and extend
+return what the matching command prints with --json, as an array if the command
+can print several lines. send and reply return the id. An error's data contains
+"code" and, if another subscriber holds the item, "owner" and "until". Warnings
+are returned in "notes", either in the result or in its rows.
 
-pull returns one item, or up to "limit", each with its payload. With "wait", it waits for
-that many seconds without blocking other calls. Items are delivered once the response is
-written. The command stops at the end of standard input, or at SIGTERM or SIGINT.
+pull returns one item, or up to "limit" items, each with its payload. With
+"wait", it waits up to that many seconds without blocking other calls. Items are
+marked delivered once the response has been written. A leased item includes
+"attempt", which you should pass to nack and extend if several workers share a
+name.
 
-A leased item has "attempt". Pass it to nack and extend if workers share a name.
-publish_many takes "queue" and up to 10000 "items", each with the other parameters of
-publish. It stores all or none. To repeat a large batch safely, give it one "dedupe" of
-its own; its items then take no dedupe, delay or at. subscribe takes "name" and the
-rules. lookup takes "workspace", "session" and "client_id", and returns the "state" of
-that outbox prompt.
+publish_many takes "queue" and up to 10000 "items", each of which accepts the
+other parameters of publish. It stores either all the items or none. To make a
+large batch safe to retry, set a single "dedupe" for the whole batch. Its items
+then can't have their own "dedupe", "delay" or "at".
 
-consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
-order_by_key, workers, backoff, drain, timeout and delete_after; see tundish docs
-workers. It sends the notification "handle" for each item, and renews the lease
-until you call finish with its "job". With "error", the item is retried; otherwise it is
-acked. The notification "abort" asks you to finish a job early. To stop, send
-notifications/cancelled with the call's id as "requestId". After that, or after a
-signal, consume waits for the open jobs. finish may be a notification, without an id.
-finish also takes "park": true, or a duration as "retry_after". dead_letters takes
-"subscription" and "limit"; unpark takes "subscription", and "ids" or "all". job takes
-"id", or "queue" and "key", and returns the item with its "states". cancel takes "queue"
-and "key", deletes the jobs that have yet to run, and returns "cancelled" and "too_late".
-set_paused takes "subscription" and "paused", and acts like tundish pause --subscription.
+consume takes "subscription" and, optionally, "as", "queue", "filter", "lease",
+"max_attempts", "order_by_key", "workers", "backoff", "drain", "timeout" and
+"delete_after" (see "tundish docs workers"). It sends a "handle" notification
+for each item, and renews the lease until you call finish with that
+notification's "job". An "abort" notification asks you to finish a job early. To
+stop consuming, send notifications/cancelled with the call's id as "requestId".
+After that, or after a signal, consume waits for the open jobs to finish.
 
-WHO is the subscriber or sender of calls without "as". Without --as, that is
-TUNDISH_AS, the session of the agent that runs the program, or else your login name.
-For consume it is "worker".`,
+finish acks the item or, if you pass "error", retries it. It also accepts
+"park": true, or a duration in "retry_after". You can send finish as a
+notification, without an id.
+
+These methods take the following parameters:
+
+    subscribe     "name" and the subscription's settings
+    dead_letters  "subscription" and "limit"
+    unpark        "subscription", and either "ids" or "all"
+    set_paused    "subscription" and "paused"
+    job           either "id", or "queue" and "key"
+    cancel        "queue" and "key"
+    lookup        "workspace", "session" and "client_id"
+
+set_paused is equivalent to "tundish pause --subscription". job returns the item
+with its "states". cancel deletes the jobs that haven't run yet, and returns
+"cancelled" and "too_late". lookup returns the "state" of an outbox prompt.
+
+WHO is the subscriber or sender for calls that omit "as". It defaults to
+TUNDISH_AS, then the session of the agent that runs the program, then your login
+name. For consume, the default is "worker".`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"publish",
     "params":{"queue":"ci","payload":{"ok":false}}}' | tr -d '\n' | tundish rpc`,
 		Args: cli.Operands(),

@@ -30,27 +30,30 @@ func Send(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION | --delay DURATION]",
 		Short: "Send a message to an agent or a person",
-		Long: `Send a message to an agent or a person, and print its id. Without TEXT, or with
--, read it from standard input. Put TEXT in single quotes, so that the shell
-leaves backticks and $ alone.
+		Long: `Send a message to an agent or a person, and print its id. If TEXT is omitted or
+is -, the message is read from standard input. Put TEXT in single quotes so that
+the shell doesn't expand backticks or $.
 
 WHO can be a comma-separated list, or @all for every other open session. Either
-all recipients get the message or none does, and each id is printed on its own
-line. On a terminal, the line also says who got the message, and you are asked
-about a name that looks mistyped.
+all recipients get the message or none do, and each id is printed on its own
+line. On a terminal, the line also shows the recipient, and you're asked to
+confirm any name that looks like a typo.
 
 Replies go to ME, which defaults to TUNDISH_AS, then the calling session, then
 your login name.
 
---wait blocks until a reply arrives and prints only the reply. If that is not
-from WHO, standard error names the sender. On timeout the command exits 1, and a
-late reply arrives as ordinary mail. If WHO is waiting for you, directly or
-through others, the command exits 1 at once and names the message to answer first.
+--wait blocks until a reply arrives, and prints only the reply. If the reply
+comes from someone other than WHO, the sender's name is printed on standard
+error. If the wait times out, the command exits with 1, and any later reply
+arrives as ordinary mail. If WHO is already waiting for you, directly or through
+others, the command exits with 1 immediately and tells you which message to
+answer first.
 
-With --delay or --at, the message is sent later and the command prints
-"scheduled N", on a terminal with the local time. "list --scheduled" shows it,
-and "unschedule N" takes it back. To set a reminder, send to your own name.
---wait cannot be used with these two flags, or with --dedupe.`,
+--delay and --at schedule the message for later. The command then prints
+"scheduled N", along with the local time if the output is a terminal. Use
+"tundish list --scheduled" to see the message, and "tundish unschedule N" to
+cancel it. To set a reminder, schedule a message to yourself. You can't combine
+--wait with --delay, --at or --dedupe.`,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
   tundish send reviewer 'look at the deploy' --delay 20m --expires 2h
@@ -84,7 +87,7 @@ and "unschedule N" takes it back. To set a reminder, send to your own name.
 	}
 	cmd.Flags().StringVar(&flags.as, "as", "", "the sender `ME`")
 	cmd.Flags().StringVar(&flags.wait, "wait", "", "wait up to this `DURATION`, such as 10m, and print the reply")
-	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "send nothing to a recipient who was sent a message with this `ID` in the last 24 hours")
+	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "skip any recipient who was sent a message with this `ID` in the last 24 hours")
 	flags.times.Define(cmd, "send", "message")
 	return cmd
 }

@@ -14,11 +14,12 @@ func Unsend(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unsend ID [--as ME]",
 		Short: "Take back an unread message",
-		Long: `Delete message ID if its recipient has not received it yet, and exit 3
-otherwise. A mistyped name disappears from the lists with its last message.
+		Long: `Delete message ID if it hasn't been delivered yet. Exits with 3 if the recipient
+has already received it. If you sent messages to a mistyped name, that name
+disappears from listings when you delete the last of them.
 
-ME defaults to TUNDISH_AS, then the calling session. With a name, only messages
-from that name are taken back.`,
+ME defaults to TUNDISH_AS, then the calling session. If ME is set, you can
+delete only messages sent by ME.`,
 		Example: "  tundish unsend 17",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -20,17 +20,17 @@ func Web(env *cli.Env) *cobra.Command {
 	deps := netprogram.WebDeps{}
 	cmd := &cobra.Command{
 		Use:   "web [--listen ADDRESS] [--as ME] [--read-only] [--open]",
-		Short: "Show your agents on a web page, and answer them there",
-		Long: `Show your agents on a web page, and answer them there. The page updates live and
-starts with what needs you: messages, dead letters, and prompts that may not
-have arrived.
+		Short: "Monitor and reply to your agents in a web dashboard",
+		Long: `Serve a dashboard where you can monitor your agents and reply to them. It
+updates live and starts with whatever needs your attention: messages, dead
+letters, and prompts that may not have arrived.
 
-The command prints a link and serves the page until interrupted. Each link signs
-one browser in for 30 days. If the server is already running, the command prints
-a new link and exits.
+The command prints a sign-in link and runs until it is interrupted. Each link
+signs in one browser for 30 days. If the server is already running, the command
+prints a new link and exits.
 
-The server listens on loopback only. For remote access with ssh -L, see
-"tundish docs web". For Prometheus metrics, see "tundish docs monitoring".
+The server listens only on loopback addresses. For remote access with ssh -L,
+see "tundish docs web". For Prometheus metrics, see "tundish docs monitoring".
 
 You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 		Example: `  tundish web --open
@@ -50,10 +50,10 @@ You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 			return serveWeb(cmd.Context(), env, deps)
 		},
 	}
-	cmd.Flags().StringVar(&deps.Listen, "listen", "127.0.0.1:7717", "serve the page on this loopback `ADDRESS`")
+	cmd.Flags().StringVar(&deps.Listen, "listen", "127.0.0.1:7717", "serve the dashboard on this loopback `ADDRESS`")
 	cmd.Flags().StringVar(&deps.Person, "as", "", "read and answer mail as `ME`")
-	cmd.Flags().BoolVar(&deps.ReadOnly, "read-only", false, "show everything and change nothing")
-	cmd.Flags().BoolVar(&open, "open", false, "open the page in your browser")
+	cmd.Flags().BoolVar(&deps.ReadOnly, "read-only", false, "show everything, but don't allow changes")
+	cmd.Flags().BoolVar(&open, "open", false, "open the dashboard in your browser")
 	return cmd
 }
 

@@ -23,36 +23,40 @@ const (
 	workQueueExample = "tundish work shop --queue shop -- ./agent.sh"
 )
 
-const workHelp = `Run PROGRAM once for each task of a file, or for each job of the subscription
-NAME, one at a time, until none is left. To work in parallel, start this command
+const workHelp = `Run PROGRAM once for each task in a file, or for each job in the subscription
+NAME, one at a time until none are left. To work in parallel, run this command
 in several worktrees.
 
-With --file, each empty Markdown checkbox is a task; in a file without any, each
-line is. With --sections, each heading with an empty checkbox below it is a task.
-Running the command again does only the tasks that are not done yet. The file is
-never written. It gets a queue of its own, which is called NAME if you give one.
+With --file, each unchecked Markdown checkbox is a task. If the file has no
+checkboxes, each non-blank line is a task, except that a .md file without
+checkboxes is rejected. With --sections, each heading that has an unchecked
+checkbox under it is a task. If you run the command again, it runs only the
+unfinished tasks. tundish never modifies the file. Each file gets its own queue,
+which is called NAME if you specify one.
 
-The program reads the job on standard input: a string as its text, and anything
-else as JSON. TUNDISH_ITEM and TUNDISH_ATTEMPT hold the job's id and attempt.
-If the program runs tundish itself, it must pass --db and --config again.
-An agent treats each job as your own prompt. Anyone who can edit the file or
-publish to the queue can therefore give it instructions.
+The program receives the job on standard input, as plain text if the job is a
+string and as JSON otherwise. TUNDISH_ITEM and TUNDISH_ATTEMPT contain the job's
+id and attempt number. If the program runs tundish itself, it must pass --db and
+--config again.
 
-If the program exits 0, the job is done, and the end of its output is the note
-that "tundish list" shows. If it exits 75, or an agent reports a usage limit or
-an outage, the job goes back to the queue, and this command pauses. Any other
-failure uses one of the job's attempts. Ctrl-C stops the program and gives its
-job back.
+An agent treats each job as a prompt from you, so anyone who can edit the file
+or publish to the queue can give the agent instructions.
 
-With --commit, a job is done only if it has changed something, --check passes,
-and git accepts the commit. After a failed check, a crash or a timeout, the next
-attempt gets the same files. Work that stays unfinished goes to a branch below
-unfinished/. The check and git's hooks run what the agent has written, outside
-its sandbox. No agent starts if a hook rejects the job's first line as the
-subject of a commit.
+If the program exits with 0, the job is done, and the end of its output is saved
+as the note that "tundish list" shows. If it exits with 75, or if an agent
+reports a usage limit or an outage, the job returns to the queue and this
+command pauses. Any other failure uses up one of the job's attempts. Ctrl-C
+stops the program and returns its job to the queue.
 
-Exits 1 if dead letters remain, or after three jobs in a row have failed.
-The guide is "tundish docs jobs".`
+With --commit, a job is done only if it changed something, --check passes and
+git accepts the commit. After a failed check, a crash or a timeout, the next
+attempt continues with the same files. Work that is never finished is saved to a
+branch under unfinished/. The check and your git hooks run code that the agent
+wrote, outside the agent's sandbox. If a git hook rejects the job's first line
+as a commit subject, the agent isn't started.
+
+Exits with 1 if any dead letters remain, or after three consecutive jobs fail.
+For more information, run "tundish docs jobs".`
 
 // workFlags has the flags of work.
 type workFlags struct {
@@ -81,17 +85,17 @@ func Work(env *cli.Env) *cobra.Command {
 		},
 	}
 
-	cmd.Flags().StringVar(&flags.file, "file", "", "do the tasks in this `FILE` that are not done yet")
-	cmd.Flags().BoolVar(&flags.bySections, "sections", false, "make each heading of the file one task, with its checkboxes as steps")
-	cmd.Flags().BoolVar(&flags.isDryRun, "dry-run", false, "only list the file's tasks with their states")
+	cmd.Flags().StringVar(&flags.file, "file", "", "run the unfinished tasks in this `FILE`")
+	cmd.Flags().BoolVar(&flags.bySections, "sections", false, "treat each heading in the file as one task, with its checkboxes as steps")
+	cmd.Flags().BoolVar(&flags.isDryRun, "dry-run", false, "list the file's tasks and their states without running them")
 	cmd.Flags().StringVar(&flags.Queue, "queue", "", "create the subscription for this `QUEUE` if it is missing")
-	cmd.Flags().StringVar(&flags.Subscriber, "as", runner.DefaultSubscriber, "hold the jobs as the subscriber `WHO`")
+	cmd.Flags().StringVar(&flags.Subscriber, "as", runner.DefaultSubscriber, "lease jobs as the subscriber `WHO`")
 	cmd.Flags().StringVar(&flags.timeout, "timeout", "2h", "fail a job after this `DURATION`")
-	cmd.Flags().BoolVar(&flags.Follows, "follow", false, "wait for new jobs when none is left")
-	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "do not stop after three jobs in a row have failed")
-	cmd.Flags().BoolVar(&flags.Commits, "commit", false, "make a git commit of each job, and move failed work to a branch")
+	cmd.Flags().BoolVar(&flags.Follows, "follow", false, "wait for new jobs when none are left")
+	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "keep going after three consecutive jobs fail")
+	cmd.Flags().BoolVar(&flags.Commits, "commit", false, "create a git commit for each job, and move failed work to a branch")
 	cmd.Flags().StringVar(&flags.Check, "check", "", "commit a job only if this shell `COMMAND` succeeds")
-	cmd.Flags().BoolVar(&flags.SkipsHookTrial, "no-hook-trial", false, "do not try the commit messages with git's hooks beforehand")
+	cmd.Flags().BoolVar(&flags.SkipsHookTrial, "no-hook-trial", false, "don't test commit messages against your git hooks in advance")
 
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		operands := cmd.Flags().Args()

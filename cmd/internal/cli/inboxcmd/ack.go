@@ -26,20 +26,22 @@ func Ack(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ack [NAME] ID... --as WHO",
 		Short: "Mark messages or items as done, or set a branch aside",
-		Long: `Mark messages or other items as done by WHO. On a terminal, WHO defaults to you.
-A NAME before the ids is short for --subscription NAME.
+		Long: `Acknowledge messages or other items, marking them as done by WHO. On a terminal,
+WHO defaults to you. A NAME before the ids is shorthand for --subscription NAME.
 
-With --branch instead of ids, take a branch or its pull request out of "Needs
-you", until it has a new commit or needs you for another reason. It keeps its
-row in status, and its agent still gets mail. Agents cannot do this.
-
-If another subscriber has acked or leased an item, the command names them and
-exits 3: leave the item to them. Either all the items are acked or none is.
+Either all the items are acked or none are. If another subscriber has already
+acked or leased one of them, the command prints that subscriber's name and exits
+with 3, and you should leave the item to them.
 
 --through ID acks every unacked item up to ID that was shown to WHO. With
---share one, it acks those currently leased to WHO.
+--share one, it acks the items currently leased to WHO.
 
-Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
+Pass --branch instead of ids to remove a branch or its pull request from
+"Needs you" until it gets a new commit or needs you for a different reason. The
+branch still has a row in "tundish status", and its agent still receives mail.
+Agents can't use --branch.
+
+Any command that accepts an ID also accepts the full tag, such as '[ci#17]'.`,
 		Example: `  tundish ack 17
   tundish ack --branch fix/login
   tundish ack builds 17 18 21 --as reviewer
@@ -64,7 +66,7 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 	cmd.Flags().StringVar(&flags.through, "through", "", "ack all items up to this `ID` that WHO was shown or holds")
 	cmd.Flags().StringVar(&flags.note, "note", "", "store this `TEXT` with the ack, up to 4 KiB; show prints it")
 	cmd.Flags().StringVar(&flags.branch, "branch", "", "set aside the branch `NAME`, or REPOSITORY:NAME")
-	cmd.Flags().BoolVar(&flags.undo, "undo", false, "with --branch: list it again")
+	cmd.Flags().BoolVar(&flags.undo, "undo", false, "with --branch: show the branch again")
 	return cmd
 }
 

@@ -17,11 +17,14 @@ func Extend(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "extend [NAME] ID... --as WHO --lease DURATION",
 		Short: "Extend the leases of items",
-		Long: `Set WHO's leases to expire DURATION from now, which may also shorten them.
-Either all the leases change or none does. This does not count as an attempt.
-A DURATION with a unit can also follow the ids, without --lease.
+		Long: `Set WHO's leases to expire DURATION from now, which can also shorten them.
+Either all the leases are changed or none are. Extending a lease doesn't count
+as an attempt.
 
-Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
+If DURATION includes a unit, you can put it after the ids instead of using
+--lease.
+
+Exits with 3 if another subscriber holds the lease, or with 2 if nobody does.`,
 		Example: `  tundish extend 17 --as reviewer --lease 1h
   tundish extend 17 18 30s --as reviewer`,
 		Args: requireIDs,
@@ -50,7 +53,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		},
 	}
 	flags.define(env, cmd, "extend")
-	cmd.Flags().StringVar(&lease, "lease", "", "hold them for this `DURATION` from now, such as 30m")
+	cmd.Flags().StringVar(&lease, "lease", "", "make the leases expire this `DURATION` from now, such as 30m")
 	return cmd
 }
 

@@ -28,21 +28,23 @@ func List(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List the queues, or the items of a queue",
-		Long: `List the queues and their item counts. With QUEUE, list its newest items, oldest
-first. Nothing is marked as read. A terminal gets a table that says which jobs
-are waiting, running, done or dead, and a pipe gets JSON lines. With --json or
---jq, each line also has that as "deliveries". --jq sees only the items within
---limit.
+		Long: `List the queues and their item counts. With QUEUE, list that queue's most recent
+items, oldest first. Listing doesn't mark anything as read.
 
---dead lists dead letters: items whose last attempt failed. It looks at all
-subscriptions unless you name one, or a queue; --limit then counts for each.
-unpark makes them deliverable again.
+On a terminal, the output is a table that shows which jobs are waiting, running,
+done or dead. When piped, the output is JSON lines. With --json or --jq, each
+line also includes those states in the "deliveries" field. --jq sees only the
+items within --limit.
 
---scheduled lists items to be published later, soonest first. A terminal gets
-a table with local times. In the JSON lines, "scheduled" is the number to pass
-to unschedule, and "at" is the time in Unix seconds. The periodic jobs of Go
-programs follow with their next runs: in a second table on a terminal, and
-otherwise on standard error.`,
+--dead lists dead letters, which are items whose last attempt failed. It checks
+every subscription unless you specify a subscription or a queue, and --limit
+applies to each subscription separately. Use "tundish unpark" to retry them.
+
+--scheduled lists the items that will be published later, soonest first. On a
+terminal, it prints a table with local times. In JSON, "scheduled" is the number
+to pass to "tundish unschedule", and "at" is the time in Unix seconds. Periodic
+jobs from Go programs are listed afterward with their next run times, in a
+second table on a terminal and on standard error otherwise.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
@@ -73,14 +75,14 @@ otherwise on standard error.`,
 		},
 	})
 	cmd.Flags().BoolVar(&flags.unacked, "unacked", false, "only items that no subscription has acked")
-	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only dead letters, which have failed on every attempt")
-	cmd.Flags().BoolVar(&flags.parked, "dead", false, "the same as --parked")
-	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "look only at the subscription `NAME`; QUEUE is then optional")
+	cmd.Flags().BoolVar(&flags.parked, "parked", false, "an alias for --dead")
+	cmd.Flags().BoolVar(&flags.parked, "dead", false, "only dead letters: items that failed on every attempt")
+	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "check only the subscription `NAME`; makes QUEUE optional")
 	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
-	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")
+	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a given time")
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
-	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later, and periodic jobs")
-	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
+	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "list scheduled items and periodic jobs")
+	cmd.Flags().StringVar(&flags.limit, "limit", "50", "list the newest `N` items; -1 for all, 0 for none")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, even on a terminal")
 	return cmd
 }

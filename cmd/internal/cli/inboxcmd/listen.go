@@ -21,19 +21,19 @@ func Listen(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "listen [--listen ADDRESS]",
 		Short: "Receive webhooks from GitHub, GitLab, Slack and others",
-		Long: `Receive webhooks from GitHub, GitLab, Slack and others, and publish each event
-as an item. Runs until interrupted. Events sent while it is down are lost unless
-the sender retries.
+		Long: `Receive webhooks from GitHub, GitLab, Slack and other services, and publish each
+event as an item. The command runs until it is interrupted. Events that are sent
+while it isn't running are lost unless the sender retries.
 
 List each sender and its secret in the configuration:
 
   listen:
     github: {secret_file: github.secret}
 
-The senders are github, gitlab, slack and, for your own programs, json. Events
-go to a queue named after the sender, unless you set "queue". The server listens
-on loopback only, so use a tunnel or "gh webhook forward". See
-"tundish docs webhooks".`,
+The supported senders are github, gitlab, slack and json, which is for your own
+programs. Events go to a queue named after the sender unless you set "queue".
+The server listens only on loopback addresses, so use a tunnel or
+"gh webhook forward" to reach it. See "tundish docs webhooks".`,
 		Example: `  tundish listen
   tundish listen --listen 127.0.0.1:9000`,
 		Args: cli.Operands(),

@@ -15,14 +15,15 @@ func Nack(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "nack [NAME] ID... --as WHO",
 		Short: "Release leased items for redelivery",
-		Long: `Release items leased to WHO, so that any subscriber can pull them. --delay
-postpones redelivery, though anyone may ack them in the meantime. Either all the
-items are released or none is.
+		Long: `Release items that are leased to WHO, so that any subscriber can pull them.
+Either all the items are released or none are. --delay postpones redelivery, but
+anyone can still ack the items in the meantime.
 
-A nack counts as an attempt, and after the last attempt the item is dead. list
-and show print the latest --reason until the item is acked or unparked.
+A nack counts as an attempt, and an item becomes a dead letter after its last
+attempt. list and show print the most recent --reason until the item is acked or
+unparked.
 
-Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
+Exits with 3 if another subscriber holds the lease, or with 2 if nobody does.`,
 		Example: `  tundish nack 17 --as reviewer
   tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
 		Args: requireIDs,
@@ -51,7 +52,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		},
 	}
 	flags.define(env, cmd, "nack")
-	cmd.Flags().StringVar(&delay, "delay", "", "deliver them again only after this `DURATION`, such as 90s or 10m")
-	cmd.Flags().StringVar(&reason, "reason", "", "keep the first KiB of this `TEXT` as their last error")
+	cmd.Flags().StringVar(&delay, "delay", "", "delay redelivery by this `DURATION`, such as 90s or 10m")
+	cmd.Flags().StringVar(&reason, "reason", "", "store the first KiB of this `TEXT` as the items' last error")
 	return cmd
 }

@@ -34,22 +34,26 @@ func Publish(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish QUEUE [JSON]",
 		Short: "Publish a JSON item to a queue and print its id",
-		Long: `Publish a JSON item to a queue and print its id once it is on disk.
+		Long: `Publish a JSON item to a queue, and print its id once the item is on disk.
 
-An agent gets the item if it subscribes to QUEUE, even later: see "tundish
-subscribe". "tundish show ID" says who has not pulled the item yet, and
-"tundish log" when an agent got it.
+An agent receives the item if it subscribes to QUEUE, even if it subscribes
+later (see "tundish subscribe"). Use "tundish show ID" to see who hasn't pulled
+the item yet, and "tundish log" to see when an agent received it.
 
-Without JSON, or with -, the item is read from standard input. With --lines,
-each line is an item; invalid lines are reported and the others are stored.
+If JSON is omitted or is -, the item is read from standard input. With --lines,
+each line is a separate item; invalid lines are reported, and the rest are
+stored.
 
-With --raw, the input is plain text, which is stored as a JSON string. Together
-with --lines, each line that is not blank becomes an item.
+With --raw, the input is plain text and is stored as a JSON string. If you
+combine --raw with --lines, each non-blank line becomes an item.
 
-With --delay or --at, the item is published later and the command prints
-"scheduled N", on a terminal with the local time. "list --scheduled" shows such
-items, and "unschedule N" cancels one. An item is not delivered after --expires;
-subscribers who missed it see it counted in dropped=.`,
+--delay and --at schedule the item for later. The command then prints
+"scheduled N", along with the local time if the output is a terminal. Use
+"tundish list --scheduled" to see scheduled items, and "tundish unschedule N" to
+cancel one.
+
+With --expires, the item is no longer delivered once it expires. Subscribers
+that missed it see it in their dropped= count.`,
 		Example: `  tundish publish ci '{"repo":"web","ok":false}' --key ci:web
   curl -s https://example.com/event.json | tundish publish events
   tundish publish events --lines --key-jq .repo <events.ndjson
@@ -82,12 +86,12 @@ subscribers who missed it see it counted in dropped=.`,
 		},
 	}
 	cmd.Flags().StringVar(&flags.key, "key", "", "a `KEY` to filter on, such as slack:C123")
-	cmd.Flags().StringVar(&flags.keySelector, "key-jq", "", "take the key from the payload with this jq `EXPRESSION`")
-	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "store nothing if the queue got an item with this `ID` in the last 24 hours")
-	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate restarts the 24 hours")
+	cmd.Flags().StringVar(&flags.keySelector, "key-jq", "", "extract the key from the payload with this jq `EXPRESSION`")
+	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "skip the item if one with this `ID` was published to the queue in the last 24 hours")
+	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "extract the --dedupe ID from the payload with this jq `EXPRESSION`; each duplicate restarts the 24-hour window")
 	flags.times.Define(cmd, "publish", "item")
 	cmd.Flags().BoolVar(&flags.lines, "lines", false, "publish each line of standard input as an item")
-	cmd.Flags().BoolVar(&flags.raw, "raw", false, "take plain text instead of JSON, and store it as a string")
+	cmd.Flags().BoolVar(&flags.raw, "raw", false, "accept plain text instead of JSON, and store it as a string")
 	env.AddJSON(cmd)
 	return cmd
 }

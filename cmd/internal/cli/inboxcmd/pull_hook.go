@@ -38,11 +38,11 @@ type hookFlags struct {
 }
 
 func (f *hookFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.host, "hook", "", "format the output for a hook of `HOST`: "+strings.Join(host.Names(), ", "))
-	flags.StringVar(&f.event, "event", "", "with --hook: the `EVENT`, if the host does not name it itself")
+	flags.StringVar(&f.host, "hook", "", "format the output for a `HOST` hook: "+strings.Join(host.Names(), ", "))
+	flags.StringVar(&f.event, "event", "", "with --hook: the hook `EVENT`, if the host doesn't provide it")
 	flags.BoolVar(&f.subagents, "subagents", false, "with --hook: deliver inside subagents too")
 	flags.BoolVar(&f.auto, "auto", false, "with --hook: name each session after its worktree and its host")
-	flags.StringArrayVar(&f.recipes, "recipe", nil, "with --hook: deliver the events of this `RECIPE` that are about the session's branch; repeatable")
+	flags.StringArrayVar(&f.recipes, "recipe", nil, "with --hook: deliver this `RECIPE`'s events for the session's branch; repeatable")
 	flags.BoolVar(&f.plugin, "plugin", false, "with --hook: leave the mail to a hook that init has installed")
 	flags.Lookup("plugin").Hidden = true
 }

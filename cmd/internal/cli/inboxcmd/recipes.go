@@ -27,9 +27,9 @@ func Recipes(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "recipes [NAME]",
 		Short: "List predefined subscriptions for GitHub, GitLab, Slack and cron",
-		Long: `List the recipes with their queues and what they select. A recipe is a
-predefined filter and template for events from a service such as GitHub. Use one
-with "tundish subscribe --recipe NAME".
+		Long: `List the recipes, with the queue that each one reads and the events that it
+selects. A recipe is a predefined filter and template for events from a service
+such as GitHub. To use one, run "tundish subscribe --recipe NAME".
 
 With NAME, print a sample event for that recipe.`,
 		Example: `  tundish recipes
@@ -84,10 +84,10 @@ type recipeFlags struct {
 }
 
 func (f *recipeFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.name, "recipe", "", "take queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
-	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the current repository and branch")
-	flags.BoolVar(&f.printOnly, "print", false, "with --recipe: print the equivalent command and change nothing")
-	flags.BoolVar(&f.renew, "renew", false, "update the subscription to this release's version of its recipe, keeping its branch and other rules")
+	flags.StringVar(&f.name, "recipe", "", "use the queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
+	flags.BoolVar(&f.here, "here", false, "with --recipe: match only the current repository and branch")
+	flags.BoolVar(&f.printOnly, "print", false, "with --recipe: print the equivalent command without running it")
+	flags.BoolVar(&f.renew, "renew", false, "update the subscription to this release's version of its recipe, keeping its branch and other settings")
 }
 
 // subscriptionName is the proposed name of a subscription. With --here, it also holds the

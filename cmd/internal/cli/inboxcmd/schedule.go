@@ -25,7 +25,7 @@ func (f *TimeFlags) Define(cmd *cobra.Command, verb, noun string) {
 	action := verb + " the " + noun
 	cmd.Flags().StringVar(&f.delay, "delay", "", action+" after this `DURATION`, such as 90s or 2h")
 	cmd.Flags().StringVar(&f.at, "at", "", action+" at this `TIME`: a local time such as 17:00 or '2026-01-31 09:30', RFC 3339, or @ and Unix seconds")
-	cmd.Flags().StringVar(&f.expires, "expires", "", "do not deliver the "+noun+" after this `DURATION`, or after this time")
+	cmd.Flags().StringVar(&f.expires, "expires", "", "expire the "+noun+" after this `DURATION`, or at a given time")
 }
 
 // Parse returns when a message becomes an item of its queue, and when it expires.
@@ -189,8 +189,9 @@ func Unschedule(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unschedule NUMBER",
 		Short: "Cancel a scheduled item",
-		Long: `Cancel an item or a message that was scheduled with --delay or --at, and free its
---dedupe id. An item that has already been published is unaffected.`,
+		Long: `Cancel an item or message that was scheduled with --delay or --at, and free its
+--dedupe id for reuse. This has no effect on an item that has already been
+published.`,
 		Example: "  tundish unschedule 3",
 		Args:    cli.Operands("NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -25,21 +25,22 @@ func Seek(env *cli.Env) *cobra.Command {
 		Long: `Move a subscriber's read position and make the subscription due. --to sets where
 the next pull starts:
 
-    17     at item 17, or the first one after it
-    all    at the oldest retained item; start and 0 mean the same
-    new    after all existing items; end means the same
-    2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
+    17     at item 17, or the first item after it
+    all    at the oldest retained item (same as start or 0)
+    new    after all existing items (same as end)
+    2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS also work
 
---to subscription:OTHER starts where another subscription to the same queue is,
-as a renamed worker needs. If OTHER leases its jobs, this is refused while any of
-them is running, retrying or dead. It takes over no acks, so a job that was
-acked beyond that position is delivered again. OTHER cannot be NAME itself; that
-error gives the --to that continues where another subscriber of NAME is.
+Seeking backward redelivers items, including acked ones. Items that you skip by
+seeking forward aren't counted as dropped. With --share one, all subscribers
+share one position, and acked, leased or dead items aren't redelivered. Seeking
+doesn't change acks, leases or counters.
 
-Seeking backward redelivers items, including acked ones. Items skipped by
-seeking forward do not count as dropped. With --share one, all subscribers share
-the position, and acked, leased or dead items are not redelivered. Acks,
-leases and counters are unchanged.`,
+--to subscription:OTHER copies the position of another subscription to the same
+queue, which is useful when you rename a worker. If OTHER leases its jobs, the
+command fails while any of them are running, retrying or dead. Acks aren't
+copied, so any job that was acked beyond that position is delivered again. OTHER
+can't be the same as NAME. If it is, the error shows the --to value that
+continues from another subscriber's position in NAME.`,
 		Example: `  tundish seek builds --as reviewer --to 17
   tundish seek builds new --as reviewer
   tundish seek builds --as reviewer --to 2h

@@ -23,16 +23,16 @@ func Show(env *cli.Env) *cobra.Command {
 	var onlyHistory bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "show ID",
-		Short: "Print one item, and say what has become of it",
-		Long: `Print one item. On a terminal, also say what has become of it in each
-subscription, or why it has not arrived. Filters are tried as they are now,
-because no record says what an earlier one made of the item. A job's history
-lists its first and its latest failures: errors, postponements and lost leases.
+		Short: "Show an item and its delivery status",
+		Long: `Print one item. On a terminal, also show its state in each subscription, or why
+it hasn't been delivered. That explanation uses the current filters, because
+tundish doesn't record the results of earlier ones. A job's history lists its
+first and most recent failures, including errors, postponements and lost leases.
 
-A pipe gets the item as indented JSON, with its acks. --json adds "deliveries"
-and "history", with what a terminal shows, and "states", with a word for each
-subscription that has --share one: waiting, running, retrying, done, dead or
-skipped.`,
+When piped, the item and its acks are printed as indented JSON. --json adds
+"deliveries" and "history", which contain the details shown on a terminal. It
+also adds "states", which gives the item's state in each subscription that uses
+--share one: waiting, running, retrying, done, dead or skipped.`,
 		Example: "  tundish show 17\n  tundish show 17 --history",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -60,7 +60,7 @@ skipped.`,
 		},
 	})
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON on one line")
-	cmd.Flags().BoolVar(&onlyHistory, "history", false, "print only the job's failures, each as JSON on one line")
+	cmd.Flags().BoolVar(&onlyHistory, "history", false, "print only the job's failures, as one JSON object per line")
 	return cmd
 }
 

@@ -22,17 +22,18 @@ import (
 func Sources(env *cli.Env) *cobra.Command {
 	return cli.ReadOnly(&cobra.Command{
 		Use:   "sources",
-		Short: "List the commands and timers that send news to agents",
-		Long: `List the sources in ~/.config/tundish/sources.yml. A source repeats a command that
-lists things, such as issues or alerts, and sends an agent what is new. Without a
-command, it is a timer. It runs while its recipient has an open session on this
-machine. "tundish docs sources" has entries to copy.
+		Short: "List the commands and timers that send mail to agents",
+		Long: `List the sources defined in ~/.config/tundish/sources.yml. A source periodically
+runs a command that lists things, such as issues or alerts, and sends the new
+ones to an agent. A source that has no command is a timer. Sources run while
+their recipient has an open session on this machine. For examples that you can
+copy, see "tundish docs sources".
 
-For each source, the list shows the recipient, the last run, the number of events
-that the last successful run has listed, any error or warning, and why it does not
-run. Its layout may change.
+For each source, the output shows the recipient, the last run, the number of
+events listed by the last successful run, any error or warning and, if the
+source isn't running, the reason. The output format may change.
 
-Exits 2 if the file is wrong.`,
+Exits with 2 if the file is invalid.`,
 		Example: "  tundish sources\n  tundish sources run issues --dry-run",
 		RunE: func(*cobra.Command, []string) error {
 			if _, _, err := env.Configuration(); err != nil {
@@ -108,10 +109,12 @@ func SourcesRun(env *cli.Env) *cobra.Command {
 		Use:   "run NAME",
 		Short: "Run a source once",
 		Long: `Run a source once, even if its recipient has no open session. If the run sends a
-message, print its id. A timer ticks only if it is due.
+message, print the message's id. A timer fires only if it is due.
 
-A run that fails exits 1, and sends and forgets nothing. --dry-run also shows
-the command's standard error, and says if different events share an id.`,
+If the run fails, the command exits with 1 without sending anything or
+forgetting any events it has already seen. --dry-run also shows the standard
+error of the source's command, and warns you if different events have the same
+id.`,
 		Example: "  tundish sources run issues --dry-run\n  tundish sources run issues",
 		Args:    cli.Operands("NAME"),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
@@ -145,7 +148,7 @@ the command's standard error, and says if different events share an id.`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&isDry, "dry-run", false, "print the message as if everything were new, and store nothing")
+	cmd.Flags().BoolVar(&isDry, "dry-run", false, "print the message as if every event were new, without storing anything")
 	cmd.Flags().BoolVar(&onlyIfDue, "due", false, "do nothing unless a run is due, as for hooks and waiters")
 	cmd.Flags().Lookup("due").Hidden = true
 	return cmd

@@ -17,23 +17,26 @@ func Status(env *cli.Env) *cobra.Command {
 	var all, watch bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
-		Short: "Show what needs you, the agents and their pull requests",
-		Long: `On a terminal, show one screen: what needs you, each with the next command, and
-then a row for each agent and pull request. Workers and queues follow if you
-have made any, with the jobs that are done, running, waiting, retrying and dead,
-and the age of the oldest unfinished one. It also says why unread mail has not
-woken a session. You are TUNDISH_AS, or else your login name. --all leaves
-nothing out, and adds sessions, subscriptions and leases.
+		Short: "Show your agents, their pull requests and what needs you",
+		Long: `On a terminal, show a one-screen overview. It starts with anything that needs
+your attention and the command to run next, followed by a row for each agent and
+pull request. It also explains why unread mail hasn't woken a session. If you've
+set up workers or queues, it shows how many jobs are done, running, waiting,
+retrying and dead, and the age of the oldest unfinished job.
 
-When piped, or with --json, print one line per subscriber and subscription: its
-position, unread items (before filtering), next due time, unreported counts,
-dead letters and last filter error.
+You are identified by TUNDISH_AS, or by your login name if that isn't set. --all
+shows everything, including sessions, subscriptions and leases.
 
-In that format, --all starts with what needs attention, each with a suggested
-command. It adds lines for subscriptions (with the lag of the slowest subscriber
-in items and seconds), leases (up to 1,000 per subscription), dead letters (up
-to 100 per subscription) and queues (with their scheduled items). With --json,
-lines of the kind "branch" say what each watched branch waits for.`,
+When piped, or with --json, print one line for each subscriber of each
+subscription. The line contains the subscriber's position, unread items (before
+filtering), next due time, unreported counts, dead letters and last filter
+error.
+
+In that format, --all first lists whatever needs attention, with suggested
+commands. It also adds lines for subscriptions (with the slowest subscriber's
+lag in items and seconds), leases (up to 1,000 per subscription), dead letters
+(up to 100 per subscription) and queues (with their scheduled items). With
+--json, lines of the kind "branch" show what each watched branch is waiting for.`,
 		Example: "  tundish status\n  tundish status --watch\n  tundish status --all\n  tundish status --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -22,14 +22,16 @@ import (
 func Subscriptions(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "subscriptions [NAME]",
-		Short: "List subscriptions with their rules, readers and backlogs",
-		Long: `List the subscriptions with their rules, subscribers and backlogs. Unread items
-are those of the subscriber that is furthest behind, without the items that the
-filter rejects. If the filters take too long to try every item, the count says
-"at most". Rules that have their defaults are left out.
+		Short: "List subscriptions with their settings and backlogs",
+		Long: `List the subscriptions with their settings, subscribers and backlogs. Settings
+that have their default values are omitted.
 
-With NAME, describe one subscription, try its rules on the newest items, and
-print the commands that would create it again.`,
+The unread count is for the subscriber that is furthest behind, and excludes
+items that the filter rejects. If filtering every item would take too long, the
+count is marked "at most".
+
+With NAME, describe that subscription, test its settings against the newest
+items, and print the commands that would recreate it.`,
 		Example: "  tundish subscriptions\n  tundish subscriptions builds\n  tundish subscriptions builds --jq .rules.filter",
 		Args:    cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {

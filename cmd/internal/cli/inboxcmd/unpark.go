@@ -17,11 +17,11 @@ func Unpark(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
 		Short: "Make dead letters deliverable again",
-		Long: `Make dead letters deliverable again and reset their attempts.
-Either all the items are unparked or none is. --all works in batches, and
-prints what it has unparked even if it then fails.
+		Long: `Make dead letters deliverable again, and reset their attempt counts. Either all
+the specified items are unparked or none are. --all works in batches, so if it
+fails partway through, it still prints the items that it unparked.
 
-"tundish list QUEUE --dead --subscription NAME" shows the dead letters.`,
+To list the dead letters, run "tundish list QUEUE --dead --subscription NAME".`,
 		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark builds --all",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if all {
@@ -52,8 +52,8 @@ prints what it has unparked even if it then fails.
 			})
 		},
 	}
-	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are dead")
-	cmd.Flags().BoolVar(&all, "all", false, "unpark every dead letter, instead of those given by ID")
+	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` that contains the dead letters")
+	cmd.Flags().BoolVar(&all, "all", false, "unpark all dead letters instead of specific ids")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 	return cmd
 }

@@ -14,8 +14,9 @@ func Unsubscribe(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unsubscribe NAME --as WHO",
 		Short: "Remove a subscriber from a subscription",
-		Long: `Remove a subscriber from a subscription and forget its read position. Its leases
-last until they expire. The subscription remains, even without subscribers.`,
+		Long: `Remove a subscriber from a subscription and discard its read position. Any
+leases that it holds remain until they expire. The subscription itself is kept,
+even if it has no subscribers left.`,
 		Example: "  tundish unsubscribe builds --as fixer",
 		Args:    cli.Operands("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -19,13 +19,15 @@ func Wait(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "wait [NAME | --due] --as WHO",
 		Short: "Wait until there is something to pull",
-		Long: `Wait until the equivalent pull would deliver an item, then exit 0 without
-delivering it. Exit 1 on timeout. If WHO gets its jobs from a hook without a
-session, such as --hook text, a job counts only once there is room for it under
-the subscription's --limit.
+		Long: `Wait until the equivalent pull would deliver an item, and then exit with 0
+without delivering it. Exits with 1 on timeout.
 
-If the database does not exist yet, wait for it. If it exists but lacks the
-subscription, that is an error.`,
+If WHO receives jobs through a hook that has no session, such as --hook text, a
+job ends the wait only when WHO holds fewer jobs than the subscription's
+--limit.
+
+If the database doesn't exist yet, the command waits for it to be created. If
+the database exists but the subscription doesn't, the command fails.`,
 		Example: `  tundish wait builds --as reviewer && tundish pull builds --as reviewer
   tundish wait --due --as reviewer --timeout 10m`,
 		Args: cli.Operands("[NAME]"),
@@ -48,7 +50,7 @@ subscription, that is an error.`,
 			return env.WithService(ctx, service.Command, func(s *service.Service) error { return wait(ctx, env, s, request, afterLook) })
 		},
 	})
-	cmd.Flags().BoolVar(&flags.due, "due", false, "wait for any subscription of the subscriber that is due")
+	cmd.Flags().BoolVar(&flags.due, "due", false, "wait on all of the subscriber's subscriptions that are due")
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO`")
 	cmd.Flags().StringVar(&flags.timeout, "timeout", "", "give up after this `DURATION`, such as 400ms or 10m")
 	env.AddJSON(cmd)

@@ -41,15 +41,15 @@ func Wake(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wake HOST [--auto | --as WHO]",
 		Short: "Wait for mail that wakes an idle session",
-		Long: `Wait for mail for WHO, print it and exit 10. This is run by the hooks and
-plugins that "tundish init HOST --wake" installs. HOST is one of
-` + host.WakeableList() + `.
+		Long: `Wait until WHO has mail, print it and exit with 10. This command is run by the
+hooks and plugins that "tundish init HOST --wake" installs. HOST is one of the
+following: ` + host.WakeableList() + `.
 
-Wake-ups are rate limited, because each costs a model request: see
+Wake-ups are rate limited because each one costs a model request. See
 "tundish docs wake".
 
-Exits 0 when the host exits, when another process takes over the
-session, or when the session is not interactive, as with "claude -p".`,
+Exits with 0 when the host exits, when another process takes over the session,
+or if the session isn't interactive, as with "claude -p".`,
 		Example: `  tundish init claude-code --as fixer --wake
   tundish wake claude-code --as fixer --every 5m --only builds`,
 		Args: cli.Operands("HOST"),
@@ -89,10 +89,10 @@ session, or when the session is not interactive, as with "claude -p".`,
 }
 
 func (f *wakeFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.as, "as", "", "use the name `WHO` for sessions that have none of their own")
+	cmd.Flags().StringVar(&f.as, "as", "", "use the name `WHO` for sessions that don't have their own")
 	cmd.Flags().BoolVar(&f.auto, "auto", false, "name each session after its worktree and its host")
-	cmd.Flags().StringVar(&f.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
-	cmd.Flags().StringArrayVar(&f.only, "only", nil, "wake only for items of the subscription `NAME`; repeatable")
+	cmd.Flags().StringVar(&f.every, "every", "1m", "wake at most once per `DURATION`; messages are always exempt, and so are builds and reviews unless you pass this flag")
+	cmd.Flags().StringArrayVar(&f.only, "only", nil, "wake only for items from the subscription `NAME`; repeatable")
 	cmd.Flags().IntVar(&f.process, "process", 0, "the `ID` of the host's process")
 	cmd.Flags().StringVar(&f.session, "session", "", "the host's `ID` of the session")
 	cmd.Flags().StringVar(&f.transcript, "transcript", "", "the `FILE` in which Codex logs the session")

@@ -28,17 +28,19 @@ func Watch(env *cli.Env) *cobra.Command {
 	var f watchFlags
 	cmd := &cobra.Command{
 		Use:   "watch [--once [--record FILE]] [--repo OWNER/NAME --branch BRANCH]",
-		Short: "Publish failed builds, reviews and conflicts from a server",
-		Long: `Poll GitHub, and the GitLab and Gitea servers in watch.hosts, every 30 seconds
-for the current branch, the branches pushed from this folder since yesterday,
-and the branches and open pull requests of your sessions. Failed builds,
-reviews, comments, conflicts and merges are published to the queue github-watch,
-and the id and first line of each are printed. On a terminal, --once also shows
-each branch's verdict, who hears of it, and which runs were left out.
+		Short: "Poll Git servers for failed builds, reviews and conflicts",
+		Long: `Poll GitHub, and the GitLab and Gitea servers in watch.hosts, every 30 seconds.
+The command watches the current branch, any branches pushed from this directory
+since yesterday, and your sessions' branches and open pull requests.
 
-Access is read-only, using your login of gh, glab or tea, or a token such as
-GH_TOKEN. After "tundish init --watch", sessions run this in the background for
-you. See "tundish docs ci".`,
+Failed builds, reviews, comments, conflicts and merges are published to the
+queue github-watch, and each item's id and first line are printed. On a
+terminal, --once also shows each branch's verdict, who is notified of it, and
+which runs were ignored.
+
+Access is read-only and uses your gh, glab or tea login, or a token such as
+GH_TOKEN. After you run "tundish init --watch", your sessions start this command
+in the background automatically. See "tundish docs ci".`,
 		Example: `  tundish watch
   tundish watch --once --repo me/app --branch fix/login
   tundish watch --once --repo gitlab.com/group/team/app --branch main`,
@@ -74,10 +76,10 @@ you. See "tundish docs ci".`,
 			return cli.ExitBySignal(env.WithService(ctx, service.Server, func(s *service.Service) error { return f.run(ctx, env, s, scope) }))
 		},
 	}
-	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit 1 on failure")
-	cmd.Flags().StringVar(&f.record, "record", "", "with --once, publish nothing, and write what the poll saw to the new `FILE`, for a bug report")
-	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`; after HOST, OWNER may have subgroups")
-	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as its server names it")
+	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit with 1 on failure")
+	cmd.Flags().StringVar(&f.record, "record", "", "with --once: record the poll in a new `FILE` for a bug report, without publishing anything")
+	cmd.Flags().StringVar(&f.repo, "repo", "", "watch a single branch of the repository `[SERVER/]OWNER/NAME`; with SERVER, OWNER can include subgroups")
+	cmd.Flags().StringVar(&f.branch, "branch", "", "with --repo: the `BRANCH` to watch, as it is named on the server")
 	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, until the checks of their last pushes have finished")
 	cmd.Flags().Lookup("sessions").Hidden = true
 	return cmd

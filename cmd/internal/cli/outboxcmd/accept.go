@@ -24,17 +24,20 @@ func accept(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept WORKSPACE SESSION [TEXT]",
 		Short: "Accept a prompt for a session and print its id",
-		Long: `Accept a prompt for a session and print its id once it is on disk. It waits
-there until a worker, "tundish outbox run", delivers it.
+		Long: `Accept a prompt for a session, and print its id once the prompt is on disk. The
+prompt stays in the outbox until a worker ("tundish outbox run") delivers it.
 
-WORKSPACE is a name of your choice, such as a project's. SESSION says who gets
-the prompt: an agent's name such as app.claude, or an id that your receiver
-knows.
+WORKSPACE is any name you choose, such as a project name. SESSION identifies the
+recipient, and is either an agent's name, such as app.claude, or an id that your
+receiver recognizes.
 
-Without TEXT, or with -, the prompt is read from standard input, minus its final
-newline. If --id was already used for this session, nothing is stored, and the
-command prints "duplicate" with the original's id and state. A parked workspace
-still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
+If TEXT is omitted or is -, the prompt is read from standard input, and its
+trailing newline is removed.
+
+If the same --id was already used for this session, nothing is stored, and the
+command prints "duplicate" with the id and state of the original prompt. A
+paused workspace still accepts prompts, but the command prints a note. Exits
+with 4 if the session's outbox is full.`,
 		Example: `  tundish outbox accept web app.claude 'run the tests again'
   git diff | tundish outbox accept web ses_1 --id review-17 --user ann
   tundish outbox accept web ses_1 --model '{"name":"small"}' -- '-v means what?'`,
@@ -60,9 +63,9 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&flags.id, "id", "", "your own `ID` for the prompt; if you use it again, nothing is stored")
-	cmd.Flags().StringVar(&flags.user, "user", "", "the `USER` who sends it")
-	cmd.Flags().StringVar(&flags.model, "model", "", "a `JSON` value for the receiver, such as the model to ask")
+	cmd.Flags().StringVar(&flags.id, "id", "", "your own `ID` for the prompt, used to detect and skip duplicates")
+	cmd.Flags().StringVar(&flags.user, "user", "", "the `USER` who is sending the prompt")
+	cmd.Flags().StringVar(&flags.model, "model", "", "a `JSON` value to pass to the receiver, such as the model to use")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -14,12 +14,12 @@ func cleanup(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cleanup WORKSPACE",
 		Short: "Delete all of a workspace's data",
-		Long: `Delete all of a workspace's data and print the number of rows: prompts, client
-ids, delivery records and its pause. The result of a send in progress is
-discarded. The command is safe to repeat.
+		Long: `Delete all of a workspace's data, including its prompts, client ids, delivery
+records and paused state, and print the number of rows deleted. If a send is in
+progress, its result is discarded. It's safe to run this command more than once.
 
-If undelivered prompts remain, and both input and output are terminals, it asks
-first.`,
+If there are undelivered prompts, and both input and output are terminals, the
+command asks for confirmation.`,
 		Example:           "  tundish outbox cleanup web",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
@@ -29,7 +29,7 @@ first.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -11,9 +11,11 @@ func dismiss(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dismiss [WORKSPACE SESSION] ID",
 		Short: "Delete a prompt",
-		Long: `Delete a prompt permanently, even an unreadable one. Its --id still counts as
-used. If the prompt is being sent or verified, it is kept and the command exits
-3. ID is the whole id, or its last eight characters.`,
+		Long: `Permanently delete a prompt, even if it is unreadable. ID is the full id or its
+last eight characters. The prompt's --id is still treated as used.
+
+If the prompt is currently being sent or verified, it is kept and the command
+exits with 3.`,
 		Example: `  tundish outbox dismiss 456789ab
   tundish outbox dismiss web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab`,
 		Args:              promptOperands,

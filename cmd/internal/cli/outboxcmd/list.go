@@ -16,17 +16,23 @@ func list(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "list [WORKSPACE [SESSION]]",
 		Short: "List undelivered prompts",
-		Long: `List undelivered prompts, oldest first. A terminal gets a row for each, with the
-last eight characters of its id, which show, retry and dismiss accept. The cause
-of a problem appears once for each workspace.
+		Long: `List undelivered prompts, oldest first. On a terminal, each row shows the last
+eight characters of the prompt's id, which you can pass to show, retry and
+dismiss. The cause of a problem is shown once per workspace.
 
-When piped, each prompt is one line with these fields: id, workspace, session,
-status, attempts= (failed sends), due=, unknown= (1 if the last send may have
-arrived), reason= (why it is in error, is parked or awaits a turn), blocked=,
-prior_since= (when the receiver began deciding on an earlier attempt) and
-last_error=. --json includes the text.
+When piped, each prompt is printed on one line, starting with its id, workspace,
+session and status. These fields follow:
 
-"outbox show ID" explains one prompt, even a delivered one.`,
+    attempts=     the number of failed sends
+    due=          when the next attempt is due
+    unknown=      1 if the last send may have arrived
+    reason=       why the prompt is in error, parked or waiting for a turn
+    blocked=      what else the prompt is waiting for
+    prior_since=  when the receiver began deciding on an earlier attempt
+    last_error=   the most recent error
+
+--json also includes the prompt's text. For details about a single prompt, even
+a delivered one, run "tundish outbox show ID".`,
 		Example:           "  tundish outbox list\n  tundish outbox list web ses_1 --json",
 		Args:              cli.Operands("[WORKSPACE]", "[SESSION]"),
 		ValidArgsFunction: completeEntries(env, 2),
@@ -57,7 +63,7 @@ last_error=. --json includes the text.
 			})
 		},
 	})
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line, with the text")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line, including the prompt's text")
 	return cmd
 }
 

@@ -16,10 +16,12 @@ func park(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "park WORKSPACE",
 		Short: "Pause delivery to a workspace",
-		Long: `Hold a workspace's prompts, including new ones, until "tundish outbox unpark",
-and print their number. A send in progress is allowed to finish.
+		Long: `Pause delivery to a workspace until you run "tundish outbox unpark", and print
+the number of prompts on hold. New prompts are held too, but a send that is
+already in progress is allowed to finish.
 
-Screens call such a workspace paused. Pipes and JSON call it parked.`,
+The workspace is shown as paused on a terminal and the dashboard, and as parked
+in piped output and JSON.`,
 		Example:           "  tundish outbox park web --reason 'moving to another host'",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
@@ -30,7 +32,7 @@ Screens call such a workspace paused. Pipes and JSON call it parked.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "the `REASON`, which outbox list shows")
+	cmd.Flags().StringVar(&reason, "reason", "", "the `REASON` for pausing, shown by outbox list")
 	env.AddJSON(cmd)
 	return cmd
 }
@@ -40,11 +42,13 @@ func unpark(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpark WORKSPACE",
 		Short: "Resume delivery to a paused workspace",
-		Long: `Release a paused workspace's prompts and print their number. If one was being
-sent when it was paused, the worker first checks whether it arrived.
+		Long: `Resume delivery to a paused workspace, and print the number of prompts released.
+If a prompt was being sent when the workspace was paused, the worker first
+checks whether it arrived.
 
-With --in-doubt, name no workspace. Dismiss the prompts that have arrived first,
-or they may arrive twice.`,
+--in-doubt releases the prompts that were paused by a failover, and doesn't take
+a workspace. Before you use it, dismiss any prompts that already arrived, or
+they may arrive twice.`,
 		Example: "  tundish outbox unpark web\n  tundish outbox unpark --in-doubt",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if !inDoubt {
@@ -69,7 +73,7 @@ or they may arrive twice.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&inDoubt, "in-doubt", false, "release all prompts that a failover has paused")
+	cmd.Flags().BoolVar(&inDoubt, "in-doubt", false, "release all prompts that were paused by a failover")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -30,29 +30,36 @@ func run(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [--deliver [GLOB=]SPEC]...",
 		Short: "Run the worker that delivers prompts",
-		Long: `Run the worker that delivers prompts, until interrupted.
+		Long: `Run the outbox worker, which delivers prompts until it is interrupted.
 
-A route's SPEC names the receiver: mail:, exec:PROGRAM, an http:// or https://
-URL, opencode:URL or inbox:QUEUE. mail: sends each prompt as a message to the
-agent whose name is the prompt's session. GLOB limits a route to matching
-workspaces. PROGRAM runs without a shell, so shell syntax is refused: write a
-script for a pipe or a variable. The program's arguments are split at spaces;
-only on Windows can double quotes join them. The first matching route wins, and
---deliver takes precedence over the configuration. Its routes have no verifier,
-ledger or order, so the worker warns if they override one that has. Prompts
-without a route wait. To give each prompt a turn of its own in opencode,
-configure a route with "order: turns".
+Each route has a SPEC that identifies the receiver: mail:, exec:PROGRAM, an
+http:// or https:// URL, opencode:URL or inbox:QUEUE. mail: sends each prompt as
+a message to the agent whose name matches the prompt's session. Add GLOB to
+limit a route to matching workspaces.
 
-When piped, --once prints four counts. "sent" and "verified" count sends and
-verifications, including those that have failed. "delivered" counts the prompts
-that are known to have arrived, and "recovered" the interrupted sends of dead
-workers.
+PROGRAM runs without a shell, and shell syntax is rejected, so write a script if
+you need pipes or variables. Arguments are split on spaces. You can group them
+with double quotes only on Windows.
 
-On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
-to finish, and then cancels them. Their outcome is unknown, unless the receiver
-has already answered with a 2xx status. A second signal cancels them
-immediately, unless it comes within 250 ms: programs such as timeout send each
-signal twice.`,
+The first matching route is used, and prompts that match no route wait. Routes
+from --deliver take precedence over those in the configuration. They have no
+verifier, ledger or order setting, so the worker warns you if they override a
+route that does. To give each prompt its own turn in opencode, configure a route
+with "order: turns".
+
+The worker logs to standard error. It prints readable notes on a terminal, and
+key=value lines otherwise.
+
+When output is piped, --once prints four counts. "sent" and "verified" are the
+numbers of sends and verifications, including failed ones. "delivered" is the
+number of prompts known to have arrived, and "recovered" is the number of
+interrupted sends taken over from dead workers.
+
+On SIGTERM or SIGINT, the worker stops starting sends, waits up to --drain for
+those in progress, and then cancels them. The outcome of a canceled send is
+unknown unless the receiver has already responded with a 2xx status. A second
+signal cancels the sends immediately. It is ignored if it arrives within 250 ms
+of the first, because programs such as timeout send each signal twice.`,
 		Example: `  tundish outbox run
   tundish outbox run --deliver mail:
   tundish outbox run --deliver exec:/usr/local/bin/to-agent
@@ -63,8 +70,8 @@ signal twice.`,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return flags.run(cmd, env) },
 	}
 
-	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "a route `[GLOB=]SPEC`: prompts for workspaces that match GLOB, or for all, go to SPEC; repeatable")
-	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; those that have run for 2s no longer count")
+	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "add a route, `[GLOB=]SPEC`, that sends prompts to SPEC, optionally only for workspaces that match GLOB; repeatable")
+	cmd.Flags().StringVar(&flags.workers, "workers", "", "run at most `N` sends and verifications at once (1 to 256); calls stop counting toward the limit after 2s")
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
 	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs monitoring")

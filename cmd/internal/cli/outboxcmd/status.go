@@ -18,15 +18,18 @@ func status(env *cli.Env) *cobra.Command {
 	var all bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
-		Short: "Say what is wrong with the outbox, and what to do",
-		Long: `On a terminal, count the undelivered prompts, and list the problems of each
-workspace with their cause and the next command. Those under WAITING need nobody
-yet. The list ends after two screens, unless you give --all.
+		Short: "Show outbox problems and how to fix them",
+		Long: `On a terminal, show the number of undelivered prompts and list each workspace's
+problems, along with their causes and the command to run next. Problems under
+WAITING don't need your attention yet. The list is cut off after two screens
+unless you pass --all.
 
-When piped, or with --json, print a summary: prompts by status, the oldest
-prompt, sweep totals, when a worker last polled, failed calls of a Go service's
-OnDelivered, paused workspaces, and sessions with an active worker.
-"outbox show ID" explains one prompt.`,
+When piped, or with --json, print a summary instead. It covers prompt counts by
+status, the oldest prompt, sweep totals, when a worker last polled, failed
+OnDelivered calls in a Go service, paused workspaces, and sessions with an
+active worker.
+
+For details about a single prompt, run "tundish outbox show ID".`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -50,8 +53,8 @@ OnDelivered, paused workspaces, and sessions with an active worker.
 			})
 		},
 	})
-	cmd.Flags().BoolVar(&all, "all", false, "list all problems in words, even when piped")
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print it as JSON")
+	cmd.Flags().BoolVar(&all, "all", false, "describe every problem in readable form, even when piped")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print the result as JSON")
 	return cmd
 }
 

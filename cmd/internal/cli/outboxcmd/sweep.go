@@ -15,21 +15,22 @@ import (
 func sweep(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep WORKSPACE",
-		Short: "Recheck whether given-up prompts arrived",
-		Long: `Recheck the prompts on which the worker has given up, for example when a
-receiver has come back. The command asks the route's ledger, if it has one,
-which looks a send up in the receiver's records. A running worker then verifies
-the prompts that may have arrived. To send those that have certainly failed,
-run "tundish outbox retry --all WORKSPACE".
+		Short: "Recheck prompts that the worker gave up on",
+		Long: `Recheck the prompts that the worker gave up on, for example after a receiver
+comes back online. If the route has a ledger, which looks up sends in the
+receiver's records, the command queries it. A running worker then verifies the
+prompts that may have arrived. To resend prompts that definitely failed, run
+"tundish outbox retry --all WORKSPACE".
 
-A sweep can resend a prompt, however old it is: on an idempotent route, if the
-verifier says that it is absent, or if the receiver was unavailable and its
-ledger lacks the prompt. So first dismiss those that are out of date.
+A sweep can resend a prompt of any age, so dismiss outdated prompts first. A
+prompt can be resent if its route is idempotent, if the verifier reports it as
+absent, or if the receiver was unavailable and its ledger has no record of the
+prompt.
 
-If the workspace has no route in the configuration, as in a service whose routes
-are in Go, the worker still verifies its prompts, but no ledger is asked.
-Standard error reports how many ledger queries failed, or that there is no
-ledger or verifier to ask.`,
+If the configuration has no route for the workspace, as when a service defines
+its routes in Go, no ledger is queried, but the worker still verifies the
+prompts. The command reports on standard error how many ledger queries failed,
+or that no ledger or verifier is available.`,
 		Example:           "  tundish outbox sweep web",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
