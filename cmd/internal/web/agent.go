@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -76,7 +77,7 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 
 	if data.Asked {
 		var text bytes.Buffer
-		_, err = s.Inbox.Peek(r.Context(), app.Pull{Due: true, Subscriber: name, Program: s.Command()}, &text)
+		_, err = s.Inbox.Peek(r.Context(), app.Pull{Due: true, Subscriber: name, MaxBytes: host.MaxTextBytes, Program: s.Command()}, &text)
 		data.Next = text.String()
 	}
 	return err

@@ -46,6 +46,17 @@ func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 	}
 }
 
+// Rules: VIEW-1.3
+func TestPreviewShowsAsMuchMailAsAHookDelivers(t *testing.T) {
+	r := newRig(t)
+	r.subscribe("builds", "fixer", inbox.DefaultRules("ci"))
+	for range 40 {
+		r.publish("ci", "", `"`+strings.Repeat("x", 70)+`"`)
+	}
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
+	inOrder(t, r.get("/agent?name=fixer&next=1"), "will read it", "delivered=40 more=0")
+}
+
 // A row says what an item is about, also one of a real webhook.
 // Rules: WEB-1.1
 func TestRowSummarizesItsItem(t *testing.T) {

@@ -47,7 +47,7 @@ func newNoMatchError(text string) error {
 
 // findGuides returns the guides that contain all of the phrases, the most relevant first.
 func findGuides(phrases ...string) (found []searchResult) {
-	for _, g := range topics() {
+	for _, g := range allTopics() {
 		page := withoutTestMarks(g.text())
 		searched := flatten(g.topic + "\n" + g.about + "\n" + page)
 		isMissing := func(phrase string) bool { return !strings.Contains(searched, flatten(phrase)) }
@@ -62,7 +62,7 @@ func findGuides(phrases ...string) (found []searchResult) {
 
 // topicsAbout returns the topics whose descriptions contain a text.
 func topicsAbout(text string) (found []string) {
-	for _, g := range topics() {
+	for _, g := range allTopics() {
 		if containsPhrase(g.about, text) {
 			found = append(found, g.topic)
 		}

@@ -51,6 +51,7 @@ func TestLinksReadWellOffline(t *testing.T) {
 		"[the\nsteps](upgrading.md#from-0140)": "the\nsteps (see \"From 0.14.0\" in tundish docs upgrading)",
 		"[its recipes](go.md#recipes)":         "its recipes (tundish docs go)",
 		"[Rules](../rules.md#the-outbox)":      "Rules (docs/rules.md in the repository)",
+		"[Fields](" + jsonFieldsLink + ")":     "Fields (tundish docs json)",
 		"![The page](../web.png)":              "Picture: The page (docs/web.png in the repository)",
 		"[jq](https://jqlang.org/manual/)":     "jq (https://jqlang.org/manual/)",
 		"[`Open`](../../open.go)":              "`Open` (open.go in the repository)",

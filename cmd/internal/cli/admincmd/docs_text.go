@@ -12,6 +12,9 @@ import (
 
 // text returns the guide's Markdown, prepared for a terminal.
 func (g guide) text() string {
+	if g == jsonTopic() {
+		return jsonFields
+	}
 	page, err := guides.Pages.ReadFile(g.topic + ".md")
 	if err != nil {
 		panic(err) // the page is embedded, and a test reads it
@@ -49,6 +52,8 @@ func describeLink(name, label, target string) string {
 	command := "tundish docs " + strings.TrimSuffix(file, ".md")
 	labelSuffices := anchor == "" || containsPhrase(label, section)
 	switch {
+	case target == jsonFieldsLink:
+		return label + " (tundish docs " + jsonTopic().topic + ")"
 	case strings.Contains(target, "://"):
 		return label + " (" + target + ")"
 	case strings.Contains(file, "/"):

@@ -28,7 +28,7 @@ func Reference(*cli.Env) *cobra.Command {
 	}
 }
 
-// reference returns the help of all commands as one Markdown page.
+// reference returns the help of all commands, and the fields of their JSON output, as one Markdown page.
 func reference(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("# Commands\n\n`make docs` generates this page from the commands' built-in help, so make any changes there.\n")
@@ -38,9 +38,11 @@ func reference(root *cobra.Command) string {
 		title := page.CommandPath()
 		fmt.Fprintf(&b, "- [%s](#%s) %s\n", title, strings.ReplaceAll(title, " ", "-"), page.Short)
 	}
+	b.WriteString("- [Fields of the JSON output](#fields-of-the-json-output)\n")
 	for _, page := range pages {
 		referencePage(&b, page)
 	}
+	b.WriteString(strings.ReplaceAll("\n"+jsonFields, "\n#", "\n##")) // its headings move down one level
 	return b.String()
 }
 

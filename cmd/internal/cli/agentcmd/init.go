@@ -71,9 +71,9 @@ func initHelp() string {
 agent runs in. If you omit it, init sets up every installed host except gaff:
 
 ` + hostList() + `
-You can also specify a host by its command, such as claude. A host marked
-"untested" is set up according to its documentation, but that setup hasn't been
-tested.
+You can also specify a host by its command, such as claude. For a host marked
+"untested", init follows the host's documentation, but the result hasn't been
+verified against the host itself.
 
 On a terminal, "tundish init" with no arguments shows a recommended setup and
 asks you to confirm it once. Without a terminal, or with --yes, it enables only
@@ -109,8 +109,8 @@ roles, so if the hook already exists, init keeps it and prints the command that
 starts a session as WHO.
 
 init doesn't touch your other settings. Use --print to preview its changes and
---remove to undo them. --remove keeps only your subscriptions and the tundish
-configuration.`
+--remove to undo them. --remove undoes everything except subscriptions and
+changes to the tundish configuration.`
 }
 
 // hostList returns the help's list of the hosts that init can set up.
