@@ -175,3 +175,20 @@ func ExampleRetryAfter() {
 	// attempt 1
 	// attempt 1
 }
+
+// Enqueue suits a caller that does not need the item's id. On PostgreSQL it does not wait for other writers.
+func ExampleInbox_Enqueue() {
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	box, remove := temporary(ctx)
+	defer remove()
+
+	check(box.Enqueue(ctx, tundish.Message{Queue: "orders", Payload: []byte(`{"id": 7}`)}))
+
+	check(box.Consume(ctx, tundish.Consumer{Subscription: "shipping", Queue: "orders"}, func(_ context.Context, d tundish.Delivery) error {
+		fmt.Println(string(d.Payload))
+		stop()
+		return nil
+	}))
+	// Output: {"id":7}
+}

@@ -82,6 +82,7 @@ func publisherCases() []useCase {
 			return c.publish(app.Message{Queue: "q", Payload: []byte("1"), DedupeSelector: "."})
 		}),
 		succeeds("Publish later", func(c caller) error { return c.publish(delayed("later", 9)) }),
+		succeeds("Enqueue", func(c caller) error { return c.Enqueue(c.ctx, keyed("a")) }),
 		succeeds("PublishAll", func(c caller) error {
 			now, _ := c.Prepare(c.ctx, keyed("a"))
 			later, _ := c.Prepare(c.ctx, delayed("later", 9))

@@ -66,7 +66,7 @@ func (r *traffic) produce(ctx context.Context, pause time.Duration, store func(t
 	}
 }
 
-// startProducers publishes through each client, and accepts prompts through the first. The end of
+// startProducers publishes and enqueues through each client, and accepts prompts through the first. The end of
 // ctx interrupts no call.
 func (r *traffic) startProducers(ctx context.Context, all *sync.WaitGroup, clients ...client) {
 	for _, c := range clients {
@@ -77,6 +77,11 @@ func (r *traffic) startProducers(ctx context.Context, all *sync.WaitGroup, clien
 					r.sawID(done.ID, text)
 				}
 				return err
+			})
+		})
+		all.Go(func() {
+			r.produce(ctx, 3*time.Millisecond, func(text string) error {
+				return c.Enqueue(context.WithoutCancel(ctx), app.Message{Queue: "q", Payload: []byte(text)})
 			})
 		})
 	}
@@ -129,7 +134,7 @@ func (r *traffic) startWorkers(ctx context.Context, all *sync.WaitGroup, c clien
 }
 
 // The primary dies under publishers, workers and the outbox, and nobody runs a command.
-// Rules: PG-14.1, PG-14.2, PG-15.1, OUT-19.3
+// Rules: PG-14.1, PG-14.2, PG-15.1, OUT-19.3, LIB-18.2
 func TestAFailoverLosesOnlyWhatTheStandbyNeverGot(t *testing.T) {
 	short.Skip(t)
 	for name, synchronous := range map[string]bool{"synchronous": true, "asynchronous": false} {
@@ -163,7 +168,7 @@ func TestAFailoverLosesOnlyWhatTheStandbyNeverGot(t *testing.T) {
 			stopProducing()
 			producers.Wait()
 
-			const unfinished = "SELECT (SELECT count(*) FROM s.outbox_entry) + (SELECT count(*) FROM s.item WHERE id NOT IN (SELECT item FROM s.ack))"
+			const unfinished = "SELECT (SELECT count(*) FROM s.outbox_entry) + (SELECT count(*) FROM s.scheduled) + (SELECT count(*) FROM s.item WHERE id NOT IN (SELECT item FROM s.ack))"
 			eventually(t, "all work is done", func() bool { return standby.Query(t, unfinished) == "0" })
 			lost := r.lost(standby)
 			for _, text := range lost {

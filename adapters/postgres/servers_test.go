@@ -82,6 +82,7 @@ func newClientOf(t *testing.T, store *postgres.Store, wrap func(storage.Store) s
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(app.InternalOf(in).FinishEnqueues)
 	const pause = 20 * time.Millisecond
 	prompts, err := outbox.New(outbox.Options{
 		Store: store, Config: outbox.Config{Tick: pause, LeaseTTL: 2 * time.Second, RetryBackoff: pause, VerifyDelay: pause},

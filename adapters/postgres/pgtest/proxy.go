@@ -86,8 +86,9 @@ func (p *Proxy) Deliver() {
 func (p *Proxy) next(data []byte) Loss {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// The procedure that commits may be a prepared statement, so only its argument with the lock's name shows it.
-	if !bytes.Contains(data, []byte("COMMIT\x00")) && !bytes.Contains(data, []byte("/inbox\x00")) {
+	// A procedure that commits may be a prepared statement, so only its argument with the lock's name shows it.
+	callsProcedure := bytes.Contains(data, []byte("/inbox\x00")) || bytes.Contains(data, []byte("/enqueue \x00"))
+	if !bytes.Contains(data, []byte("COMMIT\x00")) && !callsProcedure {
 		return Nothing
 	}
 	loss := p.loss

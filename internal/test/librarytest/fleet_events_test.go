@@ -69,7 +69,7 @@ func checkAttempts(t *testing.T, events []fleetEvent) (retries int) {
 }
 
 // checkStored fails unless each confirmed job is stored once, with the id that its publisher was told, and no
-// refused job is stored. A message of a transaction, or one with a delay, gets no id at first.
+// refused job is stored. A message that is enqueued, delayed or part of a transaction gets no id at first.
 func (f *fleet) checkStored(t *testing.T, server *pgtest.Server) (refused int) {
 	events := append(f.read(0), f.read(1)...)
 	var ids map[int64][]int64 // by job

@@ -28,7 +28,7 @@ func (s *Site) Do(ctx context.Context, op Operation) Answer {
 	if err := d.run(ctx); err != nil {
 		d.failed(err)
 	}
-	d.answer.Late = s.engine.late(op.Kind == Publish || op.Kind == PublishAll)
+	d.answer.Late = s.engine.late(op.Kind == Publish || op.Kind == PublishAll || op.Kind == Enqueue)
 	return d.answer
 }
 
@@ -68,6 +68,8 @@ func (d *doing) run(ctx context.Context) error {
 		return d.publish(ctx)
 	case PublishAll:
 		return d.publishAll(ctx)
+	case Enqueue:
+		return d.say("enqueued", in.Enqueue(ctx, op.Messages[0]))
 	case Subscribe:
 		done, err := in.Subscribe(ctx, op.Subscribe)
 		return d.say(done, err)

@@ -23,6 +23,7 @@ type Kind string
 const (
 	Publish     Kind = "publish"
 	PublishAll  Kind = "publish all"
+	Enqueue     Kind = "enqueue"
 	Subscribe   Kind = "subscribe"
 	Unsubscribe Kind = "unsubscribe"
 	Pull        Kind = "pull"
@@ -63,7 +64,7 @@ type Operation struct {
 	Now  int64 // Unix seconds on the clock while it runs
 	Fate Fate  `json:",omitempty"`
 
-	Messages  []app.Message   `json:",omitempty"` // Publish takes the first
+	Messages  []app.Message   `json:",omitempty"` // Publish and Enqueue take the first
 	Limits    inbox.Retention // of every queue
 	Subscribe app.Subscribe   // Unsubscribe takes its names
 	Pull      app.Pull

@@ -37,7 +37,7 @@ func (s step) GoString() string {
 		text += " (" + string(s.Fate) + ")"
 	}
 	switch s.Kind {
-	case Publish, PublishAll:
+	case Publish, PublishAll, Enqueue:
 		for _, m := range s.Messages {
 			text += fmt.Sprintf(" {%q %s dedupe %q key by %q: %s, release %+v, expires %+v}",
 				m.Queue, keyText(m.Key), m.Dedupe, m.KeySelector, m.Payload, m.Release, m.Expires)
@@ -73,7 +73,7 @@ func draw[T any](t *rapid.T, list ...T) T { return rapid.SampledFrom(list).Draw(
 // anyKinds are the kinds as often as they shall come.
 func anyKinds() []Kind {
 	often := []Kind{Publish, Subscribe, Pull, Publish, Pull, Ack, Publish, Pull}
-	rare := []Kind{PublishAll, State, Unsubscribe, Item, List, Queues, Status, Check, Reopen, Scheduled, Unschedule, Overview, PublishAll}
+	rare := []Kind{PublishAll, State, Unsubscribe, Item, List, Queues, Status, Check, Reopen, Scheduled, Unschedule, Overview, PublishAll, Enqueue, Enqueue}
 	claims := []Kind{Nack, Extend, AckThrough, Nack, Unpark, Seek}
 	return slices.Concat(often, often, rare[:5], often, often, claims[:3], rare, often, often, claims)
 }
@@ -114,7 +114,7 @@ func (a *author) anyStep(t *rapid.T, kind Kind) step {
 		s.Fate = Ended
 	}
 	switch kind {
-	case Publish:
+	case Publish, Enqueue:
 		s.Messages, s.Limits = []app.Message{anyMessage(t)}, anyLimits(t)
 	case PublishAll:
 		queue := anyQueue(t)

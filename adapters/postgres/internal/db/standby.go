@@ -7,9 +7,11 @@ import (
 
 // A commit that waits for an absent synchronous standby keeps its session, even after the client has hung up. A wait
 // for a lock times out instead. So each commit holds one of a few locks, which limits those sessions (PG-3.6). Writers
-// of the inbox have InboxLock. The locks of this file are taken right before the COMMIT, so they cannot deadlock.
+// of the inbox have InboxLock. The resolver's lock and the commit slots are taken right before the COMMIT, so they cannot
+// deadlock.
 const (
 	resolverLock = "resolver" // for the transactions of resolveCommit
+	enqueueLocks = "enqueue " // followed by a number below oneshot.EnqueueSlots; tundish_enqueue takes one before all other locks
 	commitSlots  = 16         // the number of locks for all other commits, such as those of the outbox
 )
 

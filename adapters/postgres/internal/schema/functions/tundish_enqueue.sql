@@ -1,4 +1,4 @@
--- tundish_enqueue stores messages as due rows of the table scheduled, without the inbox's lock (LIB-13). A later publish
+-- tundish_enqueue stores messages as due rows of the table scheduled, without the inbox's lock (LIB-18). A later publish
 -- or turn gives them their ids. The server commits after the call, in the same round trip. So the procedure holds no
 -- lock while it waits for the client, and no statement_timeout can cancel the wait for a standby (PG-6.17).
 --

@@ -1,0 +1,97 @@
+package app
+
+import (
+	"context"
+	"math"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// place is the place of a scheduled message in the order in which those of its queue become items (TIME-4.1).
+type place struct{ at, number int64 }
+
+func placeOf(s inbox.Scheduled) place { return place{at: s.At, number: s.Number} }
+
+func (p place) isBefore(other place) bool {
+	return p.at < other.at || p.at == other.at && p.number < other.number
+}
+
+// releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
+// transactions as that takes. It returns the place of the next due message, which is the highest place if there is none.
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (next place, _ error) {
+	for {
+		isDue := false
+		err := in.store.View(ctx, func(r txn.Reader) error {
+			next, isDue = place{at: math.MaxInt64, number: math.MaxInt64}, false
+			query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
+			return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+				next, isDue = placeOf(s), true
+				return false, nil
+			})
+		})
+		if err != nil {
+			return place{}, err
+		}
+		if !isDue || through.isBefore(next) {
+			return next, nil
+		}
+
+		if err := in.releaseQueue(ctx, queue); err != nil {
+			return place{}, err
+		}
+		in.notifier.announce(queue)
+	}
+}
+
+// awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
+// publisher, such a message is in the queue already.
+func awaitsOnlyItsID(s inbox.Scheduled, now int64) bool {
+	return s.Number >= storage.FirstLocklessNumber && inbox.DueAt(now).Has(s)
+}
+
+// numberWaiting turns the messages of a queue that await only their ids into items, whoever has stored them. An
+// operation that draws a line after the newest item calls it first (LIB-18.5).
+func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
+	if in.store.Server == nil {
+		return nil
+	}
+
+	var last place
+	err := in.store.View(ctx, func(r txn.Reader) error {
+		now := in.now()
+		query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(now)), HeadsOnly: true}
+		return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+			if awaitsOnlyItsID(s, now) {
+				last = placeOf(s)
+			}
+			return true, nil
+		})
+	})
+	if err != nil || last == (place{}) {
+		return err
+	}
+	_, err = in.releaseThrough(ctx, queue, last)
+	return err
+}
+
+// numberWaitingFor is numberWaiting for the queue of a subscriber's subscription.
+func (in *Inbox) numberWaitingFor(ctx context.Context, subscription, subscriber string) error {
+	if in.store.Server == nil {
+		return nil
+	}
+
+	var bound inbox.BoundSubscription
+	err := in.store.View(ctx, func(r txn.Reader) (err error) {
+		bound, err = requireBound(r, subscription, subscriber)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := checkUsable(bound.Subscription); err != nil {
+		return err
+	}
+	return in.numberWaiting(ctx, bound.Subscription.Rules.Queue)
+}
