@@ -22,21 +22,26 @@ type fleetRow struct {
 	slow     slowCommits
 	pooled   bool
 	river    bool
+	enqueue  bool // also measure replicas that call Enqueue in place of Publish
 }
 
 // slowFleetRows have the commits of a hosted server, which is 1 ms away.
 func slowFleetRows() []fleetRow {
-	slowDisk := slowCommits{disk: 5 * time.Millisecond}
+	fastDisk, slowDisk := slowCommits{disk: 2 * time.Millisecond}, slowCommits{disk: 5 * time.Millisecond}
+	standby := slowCommits{standby: 5 * time.Millisecond}
 	rows := []fleetRow{
+		{name: "slow disk (2 ms), lone publishers", words: "publish alone", replicas: 16, slow: fastDisk},
 		{name: "slow disk (5 ms), lone publishers", words: "publish alone", replicas: 16, slow: slowDisk},
-		{name: "slow disk (2 ms), all publish and work", words: "publish", replicas: 16, slow: slowCommits{disk: 2 * time.Millisecond}},
+		{name: "slow standby (5 ms), lone publishers", words: "publish alone", replicas: 16, slow: standby},
+		{name: "slow disk (2 ms), all publish and work", words: "publish", replicas: 16, slow: fastDisk},
 		{name: "slow disk (5 ms), all publish and work", words: "publish", replicas: 16, slow: slowDisk},
-		{name: "slow standby (5 ms), all publish and work", words: "publish", replicas: 16, slow: slowCommits{standby: 5 * time.Millisecond}},
+		{name: "slow standby (5 ms), all publish and work", words: "publish", replicas: 16, slow: standby},
 		{name: "slow disk (5 ms), a mixed service", words: "publish mixed", replicas: 8, slow: slowDisk},
 		{name: "slow disk (5 ms), a mixed service at 100 jobs a second", words: "publish mixed steady", replicas: 8, slow: slowDisk},
 	}
 	for i := range rows {
 		rows[i].trip, rows[i].river = time.Millisecond, true
+		rows[i].enqueue = !strings.Contains(rows[i].words, "mixed") // those jobs have dedupe ids or delays
 	}
 	return rows
 }
@@ -167,6 +172,7 @@ const (
 	pollingRiver
 	shippedRiver
 	earlierReplica
+	enqueuingReplica
 	replicaKinds
 )
 
@@ -175,6 +181,9 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 	paths := [replicaKinds]string{ourReplica: programs.ours, earlierReplica: programs.earlier}
 	if r.river {
 		paths[pollingRiver], paths[shippedRiver] = programs.river, programs.river
+	}
+	if r.enqueue {
+		paths[enqueuingReplica] = programs.ours
 	}
 
 	var results [replicaKinds]fleetRounds
@@ -185,8 +194,11 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 				continue
 			}
 			run := &fleetRun{fleetRow: r, program: program, isRiver: program == programs.river, options: o}
-			if kind == shippedRiver {
+			switch kind {
+			case shippedRiver:
 				run.words += " shipped"
+			case enqueuingReplica:
+				run.words += " enqueue"
 			}
 
 			got, err := run.run(ctx, dir, o.server)
@@ -209,20 +221,21 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 
 func fleetColumns(earlier string) []string {
 	return []string{
-		"tundish", "River without notifications", "ratio", "River as shipped", "ratio", earlier, "ratio",
-		"ms to publish", "River without notifications", "River as shipped", earlier, "round trips a job", "under the lock", "ms to start",
+		"tundish", "River without notifications", "ratio", "River as shipped", "ratio", earlier, "ratio", "Enqueue", "÷ the faster River",
+		"ms to publish", "River without notifications", "River as shipped", earlier, "Enqueue", "round trips a job", "under the lock", "ms to start",
 	}
 }
 
 // fleetCells returns a cell for each of fleetColumns. A ratio is our rate divided by another in the same round.
 func fleetCells(results [replicaKinds]fleetRounds) (cells []string) {
 	ours := results[ourReplica]
-	for kind, rounds := range results {
+	for kind, rounds := range results[:enqueuingReplica] {
 		cells = append(cells, rounds.cell("%.0f", func(i int) float64 { return rounds[i].rate }))
 		if kind != ourReplica {
 			cells = append(cells, rounds.cell("%.2f", func(i int) float64 { return ours[i].rate / rounds[i].rate }))
 		}
 	}
+	cells = append(cells, enqueueCells(results)...)
 	for _, rounds := range results {
 		timed := rounds.withPublishes()
 		cells = append(cells, timed.cell("%.1f", func(i int) float64 { return timed[i].publishTime }))
@@ -233,4 +246,14 @@ func fleetCells(results [replicaKinds]fleetRounds) (cells []string) {
 		timed.cell("%.2f", func(i int) float64 { return timed[i].lockedTrips }),
 		timed.cell("%.0f", func(i int) float64 { return timed[i].delay }),
 	)
+}
+
+// enqueueCells returns the rate with Enqueue, and its ratio to the faster River of the same round.
+func enqueueCells(results [replicaKinds]fleetRounds) []string {
+	rounds, polling, shipped := results[enqueuingReplica], results[pollingRiver], results[shippedRiver]
+	rate, ratio := rounds.cell("%.0f", func(i int) float64 { return rounds[i].rate }), ""
+	if len(polling) > 0 {
+		ratio = rounds.cell("%.2f", func(i int) float64 { return rounds[i].rate / max(polling[i].rate, shipped[i].rate) })
+	}
+	return []string{rate, ratio}
 }

@@ -42,7 +42,8 @@ func (r *fleetRun) warmUp() time.Duration {
 	if r.isMixed() { // each has several subscriptions and connections
 		forEach *= 6
 	}
-	if strings.Contains(r.words, "tx") { // these publishes need no lock, so a backlog grows while the workers start
+	needsNoLock := strings.Contains(r.words, "tx") || strings.Contains(r.words, "enqueue")
+	if needsNoLock { // a backlog then grows while the workers start
 		forEach *= 2
 	}
 	warmUp := cmp.Or(r.options.warmUp, time.Second+time.Duration(r.replicas)*forEach)

@@ -32,6 +32,9 @@ func loadRows() []loadRow {
 		{"64, dedupe ids", "dedupe", "", 1, "64", "700"},
 		{"4 processes of 16 goroutines", "publish", "publish", 4, "16", "700"},
 		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "700"},
+		{"Enqueue, 1 goroutine", "enqueue", "publish", 1, "1", "2000"},
+		{"Enqueue, 16 goroutines", "enqueue", "publish", 1, "16", "2000"},
+		{"Enqueue, 16 processes of 1 goroutine", "enqueue", "publish", 16, "1", "4000"},
 		{"in transactions, 1 goroutine", "tx", "tx", 1, "1", "700"},
 		{"in transactions, 16 goroutines", "tx", "tx", 1, "16", "700"},
 		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},
@@ -93,7 +96,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 			river:  {programs.river, server, r.river, r.goroutines, r.n},
 			pooled: {cgo, "shared", what, server + "&port=6432&schema=p" + name, r.n},
 		} {
-			if i < direct && (round >= fileRounds || r.ours == "tx") || i == river && r.river == "" {
+			if i < direct && (round >= fileRounds || r.ours == "tx" || r.ours == "enqueue") || i == river && r.river == "" {
 				continue
 			}
 			rate, err := totalRate(ctx, r.processes, command)
@@ -109,7 +112,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 	}
 
 	onFiles, beside := "", "| |"
-	if rates[0] != nil { // bench/peers measures transactions on files
+	if rates[0] != nil { // bench/peers measures transactions on files, and Enqueue only publishes there
 		onFiles = rounded(rates[0]) + " / " + rounded(rates[1])
 	}
 	if r.river != "" {

@@ -32,7 +32,7 @@ func crowd(ctx context.Context, what, number, path string, n int) error {
 	if what != "publish" {
 		return take(ctx, sides[0].mail, what, n)
 	}
-	return publishFor(time.Duration(n)*time.Millisecond, clients, func(i, _ int) error { return sides[i].publish(ctx, small()) })
+	return publishFor(time.Duration(n)*time.Millisecond, clients, func(i, _ int) error { return sides[i].publish(ctx, small()) }, func() {})
 }
 
 // take delivers items that are there already, one by one. To "lease" acks each of them too.

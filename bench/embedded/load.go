@@ -56,6 +56,9 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		if what == "dedupe" {
 			m.Dedupe = fmt.Sprint(os.Getpid(), sent.Add(1))
 		}
+		if what == "enqueue" {
+			return mail.Enqueue(ctx, m)
+		}
 		_, err := mail.Publish(ctx, m)
 		return err
 	}
@@ -67,6 +70,8 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		return err
 	}
 
+	finish := app.InternalOf(mail).FinishEnqueues
+	finish()
 	awaitStart()
 	switch length := time.Duration(n) * time.Millisecond; what {
 	case "consume", "work": // the second publishes nothing first
@@ -74,7 +79,7 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	case "soak", "soak-workers":
 		return soak(ctx, mail, path, length, clients, what == "soak-workers", publish)
 	default:
-		return publishFor(length, clients, publish)
+		return publishFor(length, clients, publish, finish)
 	}
 }
 
@@ -106,8 +111,9 @@ func fillQueue(ctx context.Context, mail *app.Inbox, queue string, items int) er
 	return errors.Join(err, mail.Unsubscribe(ctx, queue, "w"))
 }
 
-// publishFor calls publish from several goroutines for some time, and prints the figures.
-func publishFor(length time.Duration, clients int, publish func(client, count int) error) error {
+// publishFor calls publish from several goroutines for some time, and prints the figures. The time of
+// finish counts too, because Enqueue would otherwise leave much of its work until after a short run.
+func publishFor(length time.Duration, clients int, publish func(client, count int) error, finish func()) error {
 	took, failed := make([][]time.Duration, clients), make([]error, clients)
 	var all sync.WaitGroup
 	begun := time.Now()
@@ -121,7 +127,10 @@ func publishFor(length time.Duration, clients int, publish func(client, count in
 		})
 	}
 	all.Wait()
-	return report(slices.Concat(took...), length, errors.Join(failed...))
+
+	ended := time.Now()
+	finish()
+	return report(slices.Concat(took...), length+time.Since(ended), errors.Join(failed...))
 }
 
 // consume prints how many items were handled in a second. As in bench/river, the time runs from the

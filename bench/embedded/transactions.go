@@ -41,5 +41,5 @@ func publishInTransactions(ctx context.Context, address string, clients int, len
 		}
 	}
 	awaitStart()
-	return publishFor(length, clients, publish)
+	return publishFor(length, clients, publish, func() {})
 }

@@ -41,8 +41,8 @@ const (
 	workers = 16
 )
 
-// replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, steady, mixed,
-// light, filter, fail and faults. With the word alone, it has no workers.
+// replica is a process with workers. Its words say what else it does: fill, publish, enqueue, tx, seldom, steady,
+// mixed, light, filter, fail and faults. With the word alone, it has no workers.
 type replica struct {
 	*tundish.Inbox
 	words string
@@ -221,6 +221,9 @@ func (r replica) publishJob(ctx context.Context, job int) error {
 }
 
 func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundish.Published, err error) {
+	if r.does("enqueue") {
+		return done, r.enqueue(ctx, m)
+	}
 	if r.conn == nil {
 		return r.Publish(ctx, m)
 	}
@@ -228,6 +231,18 @@ func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundis
 		_, err := r.PublishTx(ctx, tx, m)
 		return err
 	})
+}
+
+// enqueue publishes if it is built against a release that has no Enqueue.
+func (r replica) enqueue(ctx context.Context, m tundish.Message) error {
+	box, ok := any(r.Inbox).(interface {
+		Enqueue(ctx context.Context, m tundish.Message) error
+	})
+	if ok {
+		return box.Enqueue(ctx, m)
+	}
+	_, err := r.Publish(ctx, m)
+	return err
 }
 
 // consume starts again if others have kept it from subscribing. On an overloaded machine, restarting the
