@@ -1,7 +1,7 @@
 // Package monitor wakes a waiting process when a database may have changed. It has three monitors,
 // each with a method Next that blocks until the caller should probe the database. [Events] uses the
 // system's file notifications, and polls slowly for changes that they miss. [Poll] scales to many
-// waiting processes. [Count] is for a database on a server. Start reading at events.go.
+// waiting processes. Start reading at events.go.
 package monitor
 
 import (

@@ -1,4 +1,4 @@
-package monitor
+package service
 
 import (
 	"context"
@@ -7,18 +7,21 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// These bound the time between two queries of a Count.
+// These bound the time between two queries of a serverWatch.
 const (
 	minQueryInterval = 250 * time.Millisecond
 	maxQueryInterval = time.Second // so that an agent gets its mail within two seconds
 )
 
+// maxProbeInterval is the longest time between two probes, as in package monitor.
+const maxProbeInterval = 2 * time.Second
+
 // commitGrace is how long a caller's transaction is given to commit a message that it has announced.
 const commitGrace = 10 * time.Millisecond
 
-// Count is the counterpart of Events for a database on a server. It polls the number of commits:
+// serverWatch is the [storage.Watch] of a database on a server. It polls the number of commits:
 // often while that changes, and then less and less often. The store's hints end a pause early.
-type Count struct {
+type serverWatch struct {
 	commits   func(context.Context) (int64, error)
 	lastCount int64
 	pause     time.Duration
@@ -30,11 +33,11 @@ type Count struct {
 	awaitedAt  time.Time
 }
 
-// NewCount begins to monitor a database. commits returns the number of its commits. await is
+// newServerWatch begins to monitor a database. commits returns the number of its commits. await is
 // [storage.Capabilities.Await], and may be nil.
-func NewCount(commits func(context.Context) (int64, error), await func(context.Context, *storage.Waiter)) *Count {
+func newServerWatch(commits func(context.Context) (int64, error), await func(context.Context, *storage.Waiter)) *serverWatch {
 	untilClosed, stop := context.WithCancel(context.Background())
-	c := &Count{commits: commits, pause: minQueryInterval, stop: stop, waiter: storage.NewWaiter(storage.AnyQueue, "")}
+	c := &serverWatch{commits: commits, pause: minQueryInterval, stop: stop, waiter: storage.NewWaiter(storage.AnyQueue, "")}
 	if await != nil {
 		c.await = func() { await(untilClosed, c.waiter) }
 	}
@@ -42,7 +45,7 @@ func NewCount(commits func(context.Context) (int64, error), await func(context.C
 }
 
 // Close ends the monitor.
-func (c *Count) Close() error {
+func (c *serverWatch) Close() error {
 	c.stop()
 	return nil
 }
@@ -50,12 +53,12 @@ func (c *Count) Close() error {
 // Next blocks until the caller should probe the database: after a commit, after a failed query, and
 // about every two seconds in any case, because messages become due without a commit. With soon, it
 // returns after the shortest interval. If ctx ends first, the error is its cause.
-func (c *Count) Next(ctx context.Context, soon bool) error {
+func (c *serverWatch) Next(ctx context.Context, soon bool) error {
 	if soon {
 		c.pause = minQueryInterval
 	}
 
-	for waited := time.Duration(0); waited < maxInterval; {
+	for waited := time.Duration(0); waited < maxProbeInterval; {
 		if wasWoken, err := c.sleep(ctx); wasWoken || err != nil {
 			return err
 		}
@@ -79,18 +82,18 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 
 // sleep waits for c.pause, or until the store hints at a new item. It asks for a hint at most once in minQueryInterval,
 // so that a busy inbox causes few more probes than polling does.
-func (c *Count) sleep(ctx context.Context) (wasWoken bool, err error) {
+func (c *serverWatch) sleep(ctx context.Context) (wasWoken bool, err error) {
 	end := time.After(c.pause)
 	for {
 		var mayAwait <-chan time.Time
-		if c.await != nil && !c.isAwaiting {
+		if c.await != nil && !c.isAwaiting && !wasWoken {
 			mayAwait = time.After(max(time.Millisecond, minQueryInterval-time.Since(c.awaitedAt)))
 		}
 		select {
 		case <-ctx.Done():
 			return false, context.Cause(ctx)
 		case <-end:
-			return false, nil
+			return wasWoken, nil
 		case <-mayAwait:
 			c.isAwaiting, c.awaitedAt = true, time.Now()
 			c.await()
@@ -99,10 +102,10 @@ func (c *Count) sleep(ctx context.Context) (wasWoken bool, err error) {
 				return false, nil
 			}
 			c.isAwaiting, c.pause = false, minQueryInterval
-			if why == storage.Expected {
-				return true, sleepFor(ctx, commitGrace)
+			if why != storage.Expected {
+				return true, nil
 			}
-			return true, nil
+			wasWoken, end = true, time.After(commitGrace)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package monitor
+package service
 
 import (
 	"context"
@@ -17,7 +17,7 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var commits int64
 		asked, away := 0, error(nil)
-		c := NewCount(func(context.Context) (int64, error) {
+		c := newServerWatch(func(context.Context) (int64, error) {
 			asked++
 			return commits, away
 		}, nil)
@@ -34,7 +34,7 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 			t.Errorf("the first commit was noticed after %v", took)
 		}
 		for range 10 { // time alone may bring something
-			if took := next(t.Context(), false); took < maxInterval || took >= 2*maxInterval {
+			if took := next(t.Context(), false); took < maxProbeInterval || took >= 2*maxProbeInterval {
 				t.Errorf("without a commit it took %v", took)
 			}
 		}
@@ -49,7 +49,7 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 			t.Errorf("soon was after %v", took)
 		}
 		away = errors.New("no server")
-		if took := next(t.Context(), false); took >= maxInterval {
+		if took := next(t.Context(), false); took >= maxProbeInterval {
 			t.Errorf("that the server is away was noticed after %v", took)
 		}
 		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Millisecond, errors.New("late"))
@@ -65,7 +65,7 @@ func TestHintEndsAPauseAtMostFourTimesASecond(t *testing.T) {
 	for why, want := range map[storage.Wakeup]time.Duration{storage.Added: 0, storage.Expected: commitGrace} {
 		synctest.Test(t, func(t *testing.T) {
 			var hints []time.Time
-			c := NewCount(func(context.Context) (int64, error) { return 0, nil }, func(_ context.Context, w *storage.Waiter) {
+			c := newServerWatch(func(context.Context) (int64, error) { return 0, nil }, func(_ context.Context, w *storage.Waiter) {
 				hints = append(hints, time.Now())
 				w.Wake(why)
 			})
@@ -86,7 +86,7 @@ func TestCommitIsNoticedAsSoonAsBeforeIfAllHintsAreLost(t *testing.T) {
 	delays := func(await func(context.Context, *storage.Waiter)) (delays [20]time.Duration) {
 		synctest.Test(t, func(t *testing.T) {
 			var commits int64
-			c := NewCount(func(context.Context) (int64, error) { return commits, nil }, await)
+			c := newServerWatch(func(context.Context) (int64, error) { return commits, nil }, await)
 			for n := range delays {
 				commits += int64(n % 3 / 2)
 				begun := time.Now()
