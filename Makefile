@@ -43,12 +43,17 @@ quick: export TMPDIR ?= $(MEMORY)
 quick: ## test only the pure packages, app, service and the plans of init, in under a minute
 	$(TEST) -short ./domain/... $(ADAPTER_RULES) ./cmd/internal/domain/... ./app/... ./cmd/internal/service/... ./cmd/internal/setup ./cmd/internal/test/quotetest
 
-# The Go tests take longest. The other parts run beside them, one after the other.
-test: check-format check-build skip-log ## check the format, and run the short tests of Go and Python on this machine's build
-	@$(MAKE) --no-print-directory -j2 check-tests check-python SHORT=-short
-	@$(SKIPS) list $(SKIPPED) .ci/skips
-	@echo "Left to make test-all: the long tests, the other build, the race detector, and vet"
-	@echo "make test: passed"
+# The Go tests take longest, so the other parts run beside them, one after the other. The totals are printed last, even
+# after a failure.
+test: skip-log ## check the format, and run the short tests of Go and Python, with the conformance suite on both SQLite drivers
+	@status=0; \
+	if $(MAKE) --no-print-directory check-format check-build; then \
+		$(MAKE) --no-print-directory --keep-going -j2 check-tests check-python check-other-driver SHORT=-short || status=1; \
+		echo "Only make test-all runs the long tests, the other tests on the second driver, the race detector and go vet."; \
+	else \
+		$(FAILED) "the format check or the build failed"; status=1; \
+	fi; \
+	$(SUMMARY) && exit $$status
 
 # mk/test.mk has the parts. The first and the last run alone. The others run two at a time, the longest first, so that
 # one has work for the processor while the other waits.
@@ -58,7 +63,7 @@ test-all: check-format check-vet check-builds skip-log ## run every test on both
 	$(MAKE) --no-print-directory -j2 check-command check-packages check-scenarios \
 		check-systems check-python check-vet-wasm check-modules SHORT= || status=1; \
 	$(MAKE) --no-print-directory check-postgres && exit $$status
-	@$(SKIPS) list $(SKIPPED) .ci/skips
+	@$(SUMMARY)
 	@echo "make test-all: passed"
 
 lint: lint-go lint-python lint-shell ## golangci-lint, ruff, mypy, actionlint and shellcheck, which it installs into bin

@@ -18,7 +18,7 @@ HERE := $(foreach package,adapters/sqlite_cgo cmd/internal/wiring,-gcflags=./$(p
 check-vet: export GOGC = 400
 check-vet: skip-log
 	@echo "go vet ./... (the first run compiles everything, which takes minutes)"
-	@CGO_ENABLED=$(CGO) $(SKIPS) record $(SKIPPED) $(GO) vet $(HERE) ./...
+	@CGO_ENABLED=$(CGO) $(RECORD_RUN) $(GO) vet $(HERE) ./...
 
 # This looks only at what differs without cgo; all else is in the cache. With the tag
 # tundish_wasm, the programs have the same files as without cgo.

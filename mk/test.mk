@@ -1,6 +1,6 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
-.PHONY: skip-log check-build check-builds check-tests check-python check-fresh-python python test-root test-windows test-386 test-newest
+.PHONY: skip-log check-build check-builds check-tests check-other-driver check-python check-fresh-python python test-root test-windows test-386 test-newest
 .PHONY: check-fleet check-command check-packages check-scenarios check-postgres
 
 # TIMEOUT is how long the tests of one package may take. Only a test that hangs should reach it, even on a busy machine.
@@ -11,17 +11,21 @@ TEST = $(GO) test -vet=off $(SHUFFLE) -short=false -timeout $(TIMEOUT)
 
 # Go caches no result of a shuffled run. So make test and make quick keep the order, and skip unchanged packages.
 SHUFFLE := -shuffle=on
-check-tests quick: SHUFFLE :=
+check-tests check-other-driver quick: SHUFFLE :=
 
-# Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
+# Tests run through SKIPS, which prints their progress and records each result in RESULTS. A recipe records a step of
+# its own by calling LEFT_OUT or FAILED with the reason.
 SKIPS     := $(BIN)/tools/skips
-SKIPPED   := $(BIN)/skipped
-NOTE_TEST  = $(SKIPS) record $(SKIPPED) $(TEST) -json
-LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
+RESULTS   := $(BIN)/test-results
+RECORD_RUN = $(SKIPS) record $(RESULTS)
+NOTE_TEST  = $(RECORD_RUN) $(TEST) -json
+LEFT_OUT   = printf 'skipped\tmake\t%s\t%s\n' >>$(RESULTS) $@
+FAILED     = printf 'failed\tmake\t%s\t%s\n' >>$(RESULTS) $@
+SUMMARY    = $(SKIPS) summary $(RESULTS) .ci/skips
 
 skip-log:
 	@CGO_ENABLED=0 GOGC=400 $(GO) build -o $(SKIPS) ./internal/test/skips
-	@: >$(SKIPPED)
+	@: >$(RESULTS)
 
 # These tests can be compiled before SQLite is, and go test then finds them in the cache.
 COMPILED_EARLY := ./domain/... ./cmd/internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
@@ -66,15 +70,18 @@ NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build
 # A cached result of tests that run the programs holds only for the same programs (internal/test/testcache).
 BUILDS_SUM = $$(cksum $(BIN)/tundish-$(DRIVER) $(BIN)/tundish-$(DRIVER)-net)
 
-# make test does not compile SQLite a second time.
+# With a C compiler, make test uses the cgo driver, and runs only the conformance suite on the wasm driver.
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
 # These and check-python run through test or test-all, which build what they need.
-check-tests check-fleet check-command check-packages check-scenarios check-postgres: export TMPDIR ?= $(MEMORY)
+check-tests check-other-driver check-fleet check-command check-packages check-scenarios check-postgres: export TMPDIR ?= $(MEMORY)
 
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 TUNDISH_BUILDS_SUM="$(BUILDS_SUM)" $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
+
+check-other-driver:
+	@[ -z "$(OTHER_DRIVER)" ] || GOGC=400 $(RUN_TESTS) -short -run '^TestStorage$$' $(OTHER_DRIVER)
 
 # make test-all puts each package into one of four groups: COMMAND, SCENARIOS, RACE, or else PLAIN.
 COMMAND   := ./cmd/tundish
@@ -149,18 +156,18 @@ $(VENV)/installed: tools/requirements.txt $(VENV)/installed-short
 	@touch $@
 
 # The tests import the package as pip installs it.
-PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
-	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
-	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
+PYTEST = TUNDISH_CLIENT_ONLY=1 $(RECORD_RUN) $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
+	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(RECORD_RUN) \
+	$(VENV)/bin/python -B -X dev -m pytest -q -rpfEs --no-fold-skipped -p no:cacheprovider python/tests
 
-# With SHORT=-short, this leaves out the long tests, and does not install their packages.
+# With SHORT=-short, this skips the long tests and does not install their packages.
 check-python:
 	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
 		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
 	elif ! $(MAKE) --no-print-directory $(VENV)/installed$(SHORT); then \
 		$(LEFT_OUT) "pip could not install tools/requirements$(SHORT).txt: pytest did not run"; \
 	else \
-		$(PYTEST) $(if $(SHORT),-m 'not long'); \
+		$(PYTEST) $(if $(SHORT),--short); \
 	fi
 
 OLDEST_PYTHON := $(BIN)/tools/python-3.10/bin/python
@@ -180,11 +187,11 @@ check-fresh-python:
 	@$(MAKE) --no-print-directory $(VENV)/installed
 	$(PYTEST) -m long
 
-test-root: SKIPPED := $(SKIPPED)-root
+test-root: RESULTS := $(RESULTS)-root
 test-root: skip-log ## as root: run the tests that the last make test or test-all skipped for lack of root
 	@[ "$$(id -u)" = 0 ] || { echo "make test-root needs root"; exit 1; }
-	tests=$$($(SKIPS) root $(BIN)/skipped) && $(NOTE_TEST) $$tests
-	@$(SKIPS) list $(SKIPPED) .ci/skips
+	tests=$$($(SKIPS) root $(BIN)/test-results) && $(NOTE_TEST) $$tests
+	@$(SUMMARY)
 
 # These packages have no tests that need the tools of Unix.
 PORTABLE := ./domain/... $(ADAPTER_RULES) ./app/... ./cmd/internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \

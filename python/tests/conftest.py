@@ -36,6 +36,17 @@ def pytest_configure() -> None:
     os.environ["TUNDISH_TEST_HIDDEN_FOLDER"] = str(pathlib.Path(home, ".config", "tundish"))
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--short", action="store_true", help="skip the long tests, as make test does")
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Skip the long tests instead of deselecting them, so that make test can count and name them."""
+    for item in items:
+        if config.getoption("--short") and item.get_closest_marker("long"):
+            item.add_marker(pytest.mark.skip(reason="a long test"))
+
+
 @pytest.fixture
 def path(tmp_path: pathlib.Path) -> pathlib.Path:
     return tmp_path / "t.db"

@@ -17,12 +17,13 @@ import (
 type goTest struct {
 	folders   []string
 	run, skip *regexp.Regexp
+	isShort   bool
 }
 
 // goTests asks make which commands a target runs.
 func goTests(t *testing.T, target, haveCC string) []goTest {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "make", "-s", target, "NOTE_TEST=echo $(TEST)", "GO=go", "SKIPPED="+os.DevNull, "HAVE_CC="+haveCC)
+	cmd := exec.CommandContext(t.Context(), "make", "-s", target, "NOTE_TEST=echo $(TEST)", "GO=go", "RESULTS="+os.DevNull, "HAVE_CC="+haveCC)
 	cmd.Dir, cmd.Env = root(t), append(os.Environ(), "MAKEFLAGS=")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -32,9 +33,7 @@ func goTests(t *testing.T, target, haveCC string) []goTest {
 	for _, line := range regexp.MustCompile(`(?m)^go test .*`).FindAllString(string(out), -1) {
 		g := goTest{run: regexp.MustCompile(""), skip: regexp.MustCompile("^$")}
 		words := strings.Fields(line)
-		if slices.Contains(words, "-short") || !slices.Contains(words, "-short=false") {
-			t.Errorf("make %s leaves out the long tests: %s", target, line)
-		}
+		g.isShort = slices.Contains(words, "-short") || !slices.Contains(words, "-short=false")
 		for i, word := range words {
 			switch {
 			case word == "-run":
@@ -88,7 +87,11 @@ func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
 	for haveCC, cgo := range map[string]string{"yes": "CGO_ENABLED=1", "": "CGO_ENABLED=0"} {
 		var commands []goTest
 		for _, part := range []string{"check-fleet", "check-command", "check-packages", "check-scenarios", "check-postgres"} {
-			commands = append(commands, goTests(t, part, haveCC)...)
+			ofPart := goTests(t, part, haveCC)
+			if slices.ContainsFunc(ofPart, func(g goTest) bool { return g.isShort }) {
+				t.Errorf("make %s leaves out the long tests", part)
+			}
+			commands = append(commands, ofPart...)
 		}
 		for folder, tests := range testsOf(t, build{env: []string{cgo}}) {
 			for _, test := range tests {
@@ -211,6 +214,21 @@ func TestEachTestThatMakeSelectsExists(t *testing.T) {
 		}
 		if !slices.ContainsFunc(all, func(s source) bool { return s.test() && strings.Contains(s.text, "\nfunc "+name) }) {
 			t.Errorf("the Makefile or a file in mk selects %s, which is no test", found[1])
+		}
+	}
+}
+
+func TestMakeTestRunsTheConformanceSuiteOnBothDrivers(t *testing.T) {
+	short.Skip(t) // go test -short must not need make
+	if !regexp.MustCompile(`(?m)^test:.*(\n\t.*)* check-tests .*check-other-driver `).MatchString(makefiles(t)) {
+		t.Error("make test does not run check-tests and check-other-driver")
+	}
+	for haveCC, drivers := range map[string][]string{"yes": {"cgo", "wasm"}, "": {"wasm"}} {
+		commands := slices.Concat(goTests(t, "check-tests", haveCC), goTests(t, "check-other-driver", haveCC))
+		for _, driver := range drivers {
+			if n := runs(commands, "adapters/sqlite_"+driver, "TestStorage"); n != 1 {
+				t.Errorf("with HAVE_CC=%s, make test runs the suite %d times on the %s driver", haveCC, n, driver)
+			}
 		}
 	}
 }

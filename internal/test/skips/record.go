@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -18,9 +17,10 @@ import (
 )
 
 var (
-	pytestSkip = regexp.MustCompile(`^SKIPPED \[\d+\] ([^:]+)(?::\d+)?: (.*)`)
-	logged     = regexp.MustCompile(`^ {4}\S+\.go:\d+: ?(.*)`)
-	scriptSkip = regexp.MustCompile(`^\s+> ((?:\[\S+\] )*)skip\b ?(.*)`)
+	pytestListTitle = regexp.MustCompile(`^=+ short test summary info =+`)
+	pytestResult    = regexp.MustCompile(`^(PASSED|SKIPPED|FAILED|ERROR) (\S+?(?:\[.*?\])?)(?: - (.*))?\n`)
+	logged          = regexp.MustCompile(`^ {4}\S+\.go:\d+: ?(.*)`)
+	scriptSkip      = regexp.MustCompile(`^\s+> ((?:\[\S+\] )*)skip\b ?(.*)`)
 )
 
 // event is a line of go test -json.
@@ -28,15 +28,16 @@ type event struct {
 	Action, Package, Test, Output string
 }
 
-// recorder turns events back into the short output of go test, and collects the skips.
+// recorder turns events back into the short output of go test, and collects the results.
 type recorder struct {
-	held    map[string][]event // the output of each package that is still running
-	skipped []skip
-	isShort bool // the command has -short, so its long tests are meant to be skipped
+	held         map[string][]event // the output of each package that is still running
+	results      []result
+	isShort      bool // the command has -short or --short, so its long tests are meant to be skipped
+	inPytestList bool // pytest has begun its list of results
 	progress
 }
 
-// record runs a command, prints its results, and appends its skips to the log. After each
+// record runs a command, prints its output, and appends its results to the log. After each
 // interval, it says how far the command is. It fails if the command does.
 func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) error {
 	cmd.Stderr = os.Stderr
@@ -48,7 +49,8 @@ func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) er
 		return err
 	}
 
-	r := recorder{held: map[string][]event{}, isShort: slices.Contains(cmd.Args, "-short"), progress: progress{passed: map[string]int{}}}
+	isShort := slices.Contains(cmd.Args, "-short") || slices.Contains(cmd.Args, "--short")
+	r := recorder{held: map[string][]event{}, isShort: isShort, progress: progress{passed: map[string]int{}}}
 	start, ticks, lines := time.Now(), time.Tick(interval), linesOf(pipe)
 	for {
 		select { // errors of out are ignored: the exit status tells the result too
@@ -56,7 +58,7 @@ func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) er
 			_, _ = io.WriteString(out, r.report(time.Since(start)))
 		case line, more := <-lines:
 			if !more {
-				return errors.Join(cmd.Wait(), appendLog(log, r.skipped))
+				return r.finish(cmd, log)
 			}
 			_, _ = io.WriteString(out, r.take(line))
 		}
@@ -83,35 +85,76 @@ func linesOf(pipe io.Reader) <-chan string {
 func (r *recorder) take(line string) string {
 	var e event
 	if json.Unmarshal([]byte(line), &e) != nil || e.Action == "" {
-		if m := pytestSkip.FindStringSubmatch(line); m != nil {
-			r.skipped = append(r.skipped, skip{"python", m[1], m[2]})
-		}
-		return line
+		return r.takeText(line)
 	}
 
 	r.count(e)
+	pkg := strings.TrimPrefix(e.Package, module)
 	switch {
 	case e.Action == "build-output":
 		return e.Output
 	case e.Action == "output" && !strings.HasPrefix(e.Output, "=== "):
 		r.held[e.Package] = append(r.held[e.Package], e)
-	case e.Action == "fail" && e.Test == "": // what is left is of tests that failed or never ended
+	case e.Action == "fail" && e.Test != "":
+		r.results = append(r.results, result{failed, pkg, e.Test, ""})
+	case e.Action == "fail":
+		if !slices.ContainsFunc(only(r.results, failed), func(failure result) bool { return failure.pkg == pkg }) {
+			r.results = append(r.results, result{failed, pkg, "", "the package did not compile, or its tests did not finish"})
+		}
+		// The remaining output belongs to tests that failed or never finished.
 		return strings.Join(r.release(e.Package, func(event) bool { return true }), "")
 	case e.Action == "pass" || e.Action == "skip":
 		output := r.release(e.Package, func(held event) bool { return held.Test == e.Test })
-		if e.Test == "" && e.Action == "pass" && len(output) > 0 {
+		switch {
+		case e.Test != "" && e.Action == "skip":
+			r.addSkip(pkg, e.Test, reason(output))
+		case e.Test != "":
+			r.results = append(r.results, result{passed, pkg, e.Test, ""})
+		case e.Action == "pass" && len(output) > 0:
 			return output[len(output)-1]
-		}
-		if e.Test != "" && e.Action == "skip" && !r.expects(reason(output)) {
-			r.skipped = append(r.skipped, skip{strings.TrimPrefix(e.Package, module), e.Test, reason(output)})
 		}
 	}
 	return ""
 }
 
-// expects reports whether the command has asked for a skip with this reason.
-func (r *recorder) expects(reason string) bool {
-	return r.isShort && strings.HasPrefix(reason, short.Reason)
+// takeText reads a line that is not an event of go test. Of pytest's list of results, it prints only the failures.
+func (r *recorder) takeText(line string) string {
+	if pytestListTitle.MatchString(line) {
+		r.inPytestList = true
+		return ""
+	}
+	m := pytestResult.FindStringSubmatch(line)
+	if m == nil || !r.inPytestList {
+		return line
+	}
+
+	switch word, test, message := m[1], m[2], m[3]; word {
+	case "PASSED":
+		r.results = append(r.results, result{passed, "python", test, ""})
+	case "SKIPPED":
+		r.addSkip("python", test, strings.TrimPrefix(message, "Skipped: "))
+	default:
+		r.results = append(r.results, result{failed, "python", test, ""})
+		return line
+	}
+	return ""
+}
+
+func (r *recorder) addSkip(pkg, test, reason string) {
+	if r.isShort && strings.HasPrefix(reason, short.Reason) {
+		r.results = append(r.results, result{skippedLong, pkg, test, short.Reason + ", which make test-all runs"})
+		return
+	}
+	r.results = append(r.results, result{skipped, pkg, test, reason})
+}
+
+// finish waits for the command and writes the log. A command that fails without a failed test counts as one failure.
+func (r *recorder) finish(cmd *exec.Cmd, log string) error {
+	err := cmd.Wait()
+	if err != nil && len(only(r.results, failed)) == 0 {
+		r.results = append(r.results, result{failed, "make", cmd.Args[0], err.Error()})
+	}
+	return errors.Join(err, appendLog(log, r.results))
 }
 
 // release removes a part of a package's output and returns it.
@@ -137,17 +180,4 @@ func reason(output []string) string {
 		}
 	}
 	return cmp.Or(strings.TrimSpace(last), "no reason given")
-}
-
-func appendLog(path string, skipped []skip) error {
-	var text []byte
-	for _, s := range skipped {
-		text = fmt.Appendf(text, "%s\t%s\t%s\n", s.pkg, s.test, s.reason)
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(text)
-	return errors.Join(err, file.Close())
 }

@@ -26,26 +26,84 @@ func file(t *testing.T, text string) string {
 	return path
 }
 
-func TestSkipsAreRecordedAndListed(t *testing.T) {
+// summaryOf records a command that prints text, and returns what the two steps print.
+func summaryOf(t *testing.T, text, script string) string {
+	t.Helper()
+	t.Setenv("CI", "")
+	log := file(t, "")
+	printed, _ := skips(t, "record", log, "sh", "-c", script, file(t, text), "--short") // the totals show any failure
+	summary, err := skips(t, "summary", log, os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return printed + strings.ReplaceAll(summary, log, "LOG")
+}
+
+const skipsTitle = "Skipped tests by reason (for their names, run grep '^skipped' LOG):\n"
+
+func TestResultsOfGoAreRecordedAndCounted(t *testing.T) {
 	const sample = "internal/test/skips/testdata/sample"
 	log := file(t, "")
 	out, err := skips(t, "record", log, "go", "test", "-json", "-vet=off", "-short", "./testdata/sample")
 	if err == nil || !strings.Contains(out, "wrong answer") || !strings.Contains(out, "last words") || strings.Contains(out, "chatter") {
 		t.Errorf("want an error and only the output of the failures, got %v\n%s", err, out)
 	}
-	if _, err := skips(t, "record", log, "echo", "SKIPPED [1] test_a.py:7: no fork"); err != nil {
-		t.Fatal(err)
-	}
 
 	t.Setenv("CI", "")
-	want := "Skipped: 3\n  no fork\n      python test_a.py\n  no moon tonight\n      " + sample + " TestSkips\n" +
-		"  only root can\n      " + sample + " TestNeedsRoot/sub\n"
-	if got, err := skips(t, "list", log, os.DevNull); err != nil || got != want {
-		t.Errorf("list: %v\n%s\nwant\n%s", err, got, want)
+	want := strings.ReplaceAll(skipsTitle, "LOG", log) + "     1  a long test, which make test-all runs\n" +
+		"     1  no moon tonight\n     1  only root can\n2 passed, 1 failed, 3 skipped\n"
+	if got, err := skips(t, "summary", log, os.DevNull); err != nil || got != want {
+		t.Errorf("summary: %v\n%s\nwant\n%s", err, got, want)
+	}
+	if text, err := os.ReadFile(log); err != nil || !strings.Contains(string(text), "\nskipped\t"+sample+"\tTestSkips\tno moon tonight\n") {
+		t.Errorf("the log does not name the skipped test: %v\n%s", err, text)
 	}
 	want = "-run ^(TestNeedsRoot)$ ./" + sample + "\n"
 	if got, err := skips(t, "root", log); err != nil || got != want {
 		t.Errorf("root: %q, %v; want %q", got, err, want)
+	}
+}
+
+func TestResultsOfPytestAreCounted(t *testing.T) {
+	const before = "PASSED in a test's own output\n"
+	const failures = "FAILED a.py::test_f - assert 1 == 2\nERROR b.py\n"
+	got := summaryOf(t, before+`=== short test summary info ===
+PASSED a.py::test_a
+PASSED a.py::test_b[in C - twice]
+SKIPPED a.py::test_c[a - b] - Skipped: no fork
+SKIPPED a.py::test_d - Skipped: no fork
+SKIPPED a.py::test_e - Skipped: a long test
+`+failures, `cat "$0"; exit 1`)
+	want := before + failures + skipsTitle + "     1  a long test, which make test-all runs\n     2  no fork\n2 passed, 2 failed, 3 skipped\n"
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestFailuresOutsideOfTestsAreCounted(t *testing.T) {
+	for events, want := range map[string]string{
+		"": "0 passed, 1 failed, 0 skipped\n",
+		`{"Action":"build-output","Output":"a.go:1: undefined: x\n"}
+{"Action":"fail","Package":"app"}
+{"Action":"fail","Package":"demo"}
+{"Action":"skip","Package":"without/tests"}`: "a.go:1: undefined: x\n0 passed, 2 failed, 0 skipped\n",
+	} {
+		if got := summaryOf(t, events, `cat "$0"; exit 1`); got != want {
+			t.Errorf("%s: got %q, want %q", events, got, want)
+		}
+	}
+}
+
+func TestSummaryShowsTheConformanceSuiteOfEachDriver(t *testing.T) {
+	got := summaryOf(t, `{"Action":"pass","Package":"adapters/sqlite_cgo","Test":"TestStorage"}
+{"Action":"pass","Package":"adapters/sqlite_cgo","Test":"TestStore"}
+{"Action":"pass","Package":"adapters/memory","Test":"TestStorage"}
+{"Action":"pass","Package":"adapters/sqlite_wasm","Test":"TestStorage/inbox"}
+{"Action":"fail","Package":"adapters/sqlite_wasm","Test":"TestStorage"}`, `cat "$0"`)
+	want := "Conformance suite on the cgo SQLite driver: 1 of 1 tests passed\n" +
+		"Conformance suite on the wasm SQLite driver: 1 of 2 tests passed\n4 passed, 1 failed, 0 skipped\n"
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
@@ -56,7 +114,7 @@ func TestCIFailsIfALongTestIsSkippedUnasked(t *testing.T) {
 	if _, err := skips(t, "record", log, "cat", events); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := skips(t, "list", log, "../../../.ci/skips"); err == nil || !strings.Contains(err.Error(), "TestIsLong") {
+	if _, err := skips(t, "summary", log, "../../../.ci/skips"); err == nil || !strings.Contains(err.Error(), "TestIsLong") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -70,7 +128,7 @@ func TestUndeclaredSkipFailsInCI(t *testing.T) {
 		"internal/cobweb\tTestA\tno moon":          false,
 		"app\tTestA\tonly root can":                os.Geteuid() != 0,
 	} {
-		if _, err := skips(t, "list", file(t, line+"\n"), declared); (err == nil) != allowed {
+		if _, err := skips(t, "summary", file(t, "skipped\t"+line+"\n"), declared); (err == nil) != allowed {
 			t.Errorf("%q: %v", line, err)
 		}
 	}
