@@ -53,7 +53,8 @@ endif
 
 # The packages with tests. Those that take longest start first.
 SLOWEST   := ./cmd/tundish ./internal/test/interop ./cmd/internal/session ./cmd/internal/builds/poller ./adapters/postgres \
-	./cmd/internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
+	./cmd/internal/web ./internal/test/librarytest ./adapters/sqlite_wasm ./cmd/internal/setup/settings \
+	./app ./app/outbox ./cmd/internal/mcpserver ./internal/test/shoptest ./internal/test/archtest
 WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
 	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
 
@@ -73,15 +74,23 @@ BUILDS_SUM = $$(cksum $(BIN)/tundish-$(DRIVER) $(BIN)/tundish-$(DRIVER)-net)
 # With a C compiler, make test uses the cgo driver, and runs only the conformance suite on the wasm driver.
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
+# make test compiles a few large modules without optimization, which takes much less time. The programs that it builds
+# contain none of them. make test-all compiles them as usual.
+UNOPTIMIZED     = $(foreach module,$(1),-gcflags='$(module)/...=-N -l -dwarf=false')
+BROWSER_MODULES := github.com/chromedp github.com/go-json-experiment
+WASM_MODULE     := github.com/ncruces/go-sqlite3-wasm
+
 # These and check-python run through test or test-all, which build what they need.
 check-tests check-other-driver check-fleet check-command check-packages check-scenarios check-postgres: export TMPDIR ?= $(MEMORY)
 
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
-	@GOGC=400 TUNDISH_BUILDS_SUM="$(BUILDS_SUM)" $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
+	@GOGC=400 TUNDISH_BUILDS_SUM="$(BUILDS_SUM)" $(RUN_TESTS) $(call UNOPTIMIZED,$(BROWSER_MODULES)) \
+		-short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
 check-other-driver:
-	@[ -z "$(OTHER_DRIVER)" ] || GOGC=400 $(RUN_TESTS) -short -run '^TestStorage$$' $(OTHER_DRIVER)
+	@[ -z "$(OTHER_DRIVER)" ] || GOGC=400 $(RUN_TESTS) $(call UNOPTIMIZED,$(WASM_MODULE)) \
+		-short -run '^TestStorage$$' $(OTHER_DRIVER)
 
 # make test-all puts each package into one of four groups: COMMAND, SCENARIOS, RACE, or else PLAIN.
 COMMAND   := ./cmd/tundish
@@ -146,9 +155,10 @@ VENV   := $(BIN)/python
 PYTHON ?= python3
 PIP    := $(VENV)/bin/python -m pip install --quiet --disable-pip-version-check
 
+# The tests import few of the installed modules, so pip does not compile them in advance.
 $(VENV)/installed-short: tools/requirements-short.txt
 	$(PYTHON) -m venv --clear $(VENV)
-	$(PIP) -r $<
+	$(PIP) --no-compile -r $<
 	@touch $@
 
 $(VENV)/installed: tools/requirements.txt $(VENV)/installed-short
