@@ -38,11 +38,28 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 			return next, nil
 		}
 
-		if err := in.releaseQueue(ctx, queue); err != nil {
+		if err := in.releaseBatch(ctx, queue); err != nil {
 			return place{}, err
 		}
 		in.notifier.announce(queue)
 	}
+}
+
+// regularReleaseSeconds is how long releaseBatch does without optimistic publishes after a refusal.
+const regularReleaseSeconds = 10
+
+// releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
+// done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
+func (in *Inbox) releaseBatch(ctx context.Context, queue string) error {
+	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
+	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
+		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
+		if stored || err != nil {
+			return err
+		}
+		in.releaseRefusedAt.Store(in.now())
+	}
+	return in.releaseRegularly(ctx, queue)
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
