@@ -40,7 +40,11 @@ func brokenLinks(top string, page source) (found []string) {
 // unknownTopics returns the topics of tundish docs that a text names and that have no guide.
 func unknownTopics(top string, s source) (found []string) {
 	for _, named := range regexp.MustCompile("(?:[`\"]|[Ss]ee |and )tundish docs ([a-z-]+)").FindAllStringSubmatch(s.text, -1) {
-		_, err := os.Stat(filepath.Join(top, "docs/guides", named[1]+".md"))
+		folder := "docs/guides"
+		if named[1] == "json" { // it is part of the reference
+			folder = "cmd/internal/cli/admincmd"
+		}
+		_, err := os.Stat(filepath.Join(top, folder, named[1]+".md"))
 		if err != nil && named[1] != "list" && named[1] != "search" {
 			found = append(found, s.path+" names the guide "+named[1]+", which does not exist")
 		}
