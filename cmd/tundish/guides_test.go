@@ -96,7 +96,7 @@ func TestFirstPagesReachTheAgentAndLeaveOnlyMailboxes(t *testing.T) {
 	if got := mail.String(); !inOrder.MatchString(got) || strings.Contains(got, `"ok":true`) {
 		t.Errorf("the agent got\n%s\nwant a message, the failed deploy and a prompt", got)
 	}
-	if got := g.must(t, "sh", "-c", "tundish subscriptions --jq .subscription"); got != "mail:app.claude\n" {
+	if got := g.must(t, "sh", "-c", "tundish subscriptions --jq .subscription"); got != "mail:app.claude\nmail:fixer\n" {
 		t.Errorf("the subscriptions are\n%s", got)
 	}
 	if got := g.must(t, "sh", "-c", "tundish status --human"); strings.Contains(got, "NEEDS YOU") {
