@@ -13,12 +13,12 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Options select the inbox to open. Set at least one of Database, UserInbox and Config. A service
-// usually sets Database and NoConfig.
+// Options specifies which inbox to open. Set at least one of Database, UserInbox and Config. A service usually sets
+// Database and NoConfig.
 type Options struct {
-	// Database is the path of a file, or an address such as postgres://user:password@host/database.
-	// It takes precedence over the database of the configuration. Open refuses an empty Database
-	// unless UserInbox or Config is set, because it often comes from a variable that is not set.
+	// Database is a file path or a URL such as postgres://user:password@host/database. It takes precedence over the
+	// database in the configuration. Open rejects an empty Database unless UserInbox or Config is set, because an empty
+	// value often comes from an unset variable.
 	Database string
 	// UserInbox lets an empty Database select the user's own inbox, which the tundish command and the
 	// user's agents use.
@@ -26,44 +26,43 @@ type Options struct {
 	// Config is the path of the configuration file, which also sets the retention limits of queues.
 	// The default is the user's configuration file, if there is one.
 	Config string
-	// NoConfig makes Open read no configuration file, so that the user's limits and routes do not
-	// apply. It needs Database, and excludes Config.
+	// NoConfig prevents Open from reading a configuration file, so that the user's limits and routes do not apply. It
+	// requires Database and cannot be combined with Config.
 	NoConfig bool
-	// ContainerOnly allows changes to a file in a folder that Docker Desktop or virtiofs shares with
-	// the host. Set it only if the host never opens the database. The configuration's container_only
-	// does the same.
+	// ContainerOnly allows writes to a database file in a directory that Docker Desktop or virtiofs shares with the
+	// host. Set it only if the host never opens the database. It is equivalent to the container_only setting.
 	ContainerOnly bool
 
-	// AppDB is your application's own SQLite database, with any driver. Set it to use
-	// [Inbox.PublishSQLTx] in its transactions. Open creates the tables tundish_relay and
-	// tundish_relay_inboxes there, which your migrations must leave alone. The inbox needs a separate
-	// file. A message goes only to the inbox that has published it, or to one that takes its place.
-	// Overview and Status count the messages that wait here, and the log warns if nobody moves them.
+	// AppDB is your application's own SQLite database, opened with any driver. Set it to use [Inbox.PublishSQLTx] in
+	// its transactions. Open creates the tables tundish_relay and tundish_relay_inboxes in it; your migrations must not
+	// modify them. The inbox needs a separate file. A message is moved only to the inbox that published it, or to one
+	// that replaces that inbox. Overview and Status count the messages waiting in AppDB, and a warning is logged if
+	// nothing is moving them.
 	//
-	// tundish deletes rows from that table while your program runs. As for any concurrent writer, open
-	// the database with a busy timeout and _txlock=immediate. In a single process,
-	// SetMaxOpenConns(1) will do instead.
+	// tundish deletes rows from that table while your program runs. As with any concurrent writer, open the database
+	// with a busy timeout and _txlock=immediate. In a single process, SetMaxOpenConns(1) also works.
 	AppDB *sql.DB
 
-	// Retention sets the limits of the queues that it lists, in place of those in the configuration:
+	// Retention sets the limits of the queues it lists, overriding the configuration:
 	//
 	//	Retention: &tundish.Retention{"orders": {MaxItems: 1_000_000}}
 	//
 	// It is a pointer so that Options can be compared.
 	Retention *Retention
-	// Log receives the inbox's warnings, and is the default for its consumers and its outbox. The
-	// default is [slog.Default].
+	// Log receives the inbox's warnings, and is the default logger for its consumers and its outbox. The default is
+	// [slog.Default].
 	Log *slog.Logger
 }
 
-// Retention has the limits of queues, by name. A queue that is listed neither here nor in the
-// configuration keeps 10,000 items.
+// Retention maps queue names to their limits. A queue that appears neither here nor in the configuration keeps 10,000
+// items.
 type Retention map[string]RetentionLimits
 
-// RetentionLimits say which old items a publish removes from its queue. A zero field means no limit.
+// RetentionLimits determines which old items are removed when a message is published to a queue. A zero field means no
+// limit.
 type RetentionLimits struct {
-	// MaxItems never removes an item that a worker has yet to handle. Above 10,000, it also keeps
-	// dead letters for at least a week.
+	// MaxItems limits the number of items, but never removes one that a worker still has to handle. A value above
+	// 10,000 also keeps dead letters for at least a week.
 	MaxItems int64
 	// MaxAge removes older items even if they were not handled. It is rounded up to whole seconds.
 	MaxAge time.Duration

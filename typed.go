@@ -7,9 +7,9 @@ import (
 	"reflect"
 )
 
-// Typed returns a [Handler] that decodes each payload with [json.Unmarshal], and passes it to handle.
-// An item that does not fit T is parked at once, with the reason. Unknown and missing fields are not
-// an error, but the payload null fits only a map, a slice or an interface (LIB-10).
+// Typed returns a [Handler] that decodes each payload with [json.Unmarshal] and passes it to handle. An item that
+// cannot be decoded into T is parked immediately, with the reason. Unknown and missing fields are not an error, but a
+// null payload can be decoded only into a map, a slice or an interface (LIB-10).
 func Typed[T any](handle func(ctx context.Context, d Delivery, payload T) error) Handler {
 	if handle == nil {
 		return nil // which Consume refuses

@@ -13,11 +13,10 @@ const (
 	importBytes = MaxPayloadBytes
 )
 
-// ImportItems publishes the items of an export again, in their order and with new ids.
-// It works in batches and applies retention, as a publish does. It leaves out
-// subscriptions and acks. It also leaves out scheduled messages and expired items, and
-// counts them. All lines are checked before the first item is published. After a later
-// error, the result says what was stored (CARE-8).
+// ImportItems republishes the items in an export, in order and with new ids. It works in batches and applies retention,
+// as a publish does. It ignores subscriptions and acks, and it skips and counts scheduled messages and expired items.
+// All lines are checked before the first item is published. If an error occurs after that, the result reports what was
+// stored (CARE-8).
 func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
 	if err := in.readExport(ctx, source, &republisher{in: in}); err != nil {
 		return done, err

@@ -16,14 +16,14 @@ type PeriodicJob struct {
 	Key   string
 	At    int64 // when the next run is due
 	// IsExpected is false if that run is more than a minute late, or if no program has confirmed the schedule for two
-	// hours. The run then comes only once a program calls PublishEvery again.
+	// hours. The run is then published only when a program calls PublishEvery again.
 	IsExpected  bool
-	PublishedAt int64 // when the last run was published; 0 if none was
+	PublishedAt int64 // when the last run was published, or 0 if never
 	SeenAt      int64 // when a program last confirmed the schedule, as a running call does every hour
 }
 
-// ListPeriodic returns the periodic jobs of a queue, or of all queues if it is empty, the next one first. It leaves
-// out schedules that have ended, and those that no program has confirmed for 30 days (LIB-12.10).
+// ListPeriodic returns the periodic jobs of a queue, or of all queues if queue is empty, soonest first. It omits
+// schedules that have ended, and those that no program has confirmed for 30 days (LIB-12.10).
 func (in *Internal) ListPeriodic(ctx context.Context, queue string) ([]PeriodicJob, error) {
 	var listed []PeriodicJob
 	err := in.store.View(ctx, func(r txn.Reader) error {

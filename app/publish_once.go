@@ -9,13 +9,13 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PublishOnce is [Inbox.PublishAll] with one dedupe id for the whole batch, which is far cheaper than an id for each
-// message. If the queue remembers a batch with that id and size, nothing is stored, and the results are those of the
-// earlier call. No draft may have a release time or a dedupe id of its own (RPC-7.3).
+// PublishOnce is like [Inbox.PublishAll], but uses one dedupe id for the whole batch, which is far cheaper than an id
+// for each message. If the queue has a record of a batch with that id and size, nothing is stored, and the results are
+// those of the earlier call. No draft may have a release time or a dedupe id of its own (RPC-7.3).
 //
-// The id is recorded for the first item, and the ids of the other items follow that one's: see
-// storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because the request of a killed
-// client can reach a server after its repeat.
+// The id is recorded for the first item, and the ids of the other items follow its id: see
+// storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because a killed client's
+// request can reach the server after the retry does.
 func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, drafts []Draft) ([]Published, error) {
 	if err := checkBatchWithOneID(queue, dedupe, drafts); err != nil {
 		return nil, err

@@ -14,20 +14,20 @@ import (
 type Offer struct {
 	Plan  inbox.Plan
 	Items []inbox.Item // in the order of the output
-	// Postponed has the items that had to make room for the overhead of a [Recipient]. They stay unread.
+	// Postponed holds the items omitted to make room for the overhead of a [Recipient]. They stay unread.
 	Postponed []inbox.Item
-	// IsPartial says that the plan has no items, but that the time ran out before all unread items were checked.
+	// IsPartial reports that the plan is empty because time ran out before all unread items were checked.
 	IsPartial bool
 }
 
-// Recipient is a reader with a say in its pull, such as an agent's hook. [Internal.PullFor] calls the methods in this
-// order. Any of them may run under the write lock, so none may use the inbox or wait for long.
+// Recipient is a reader that can adjust or decline a pull, such as an agent's hook. [Internal.PullFor] calls the
+// methods in this order. Any of them may run under the write lock, so none may use the inbox or wait for long.
 type Recipient interface {
-	// Excess returns by how many bytes the text of an offer is too long, once the recipient has added its own. While
-	// that is positive, the pull makes a smaller offer if it can.
+	// Excess returns the number of bytes by which an offer's text exceeds the limit once the recipient adds its own
+	// text. As long as the result is positive, the pull makes a smaller offer if it can.
 	Excess(Offer) int
-	// Accepts decides whether the pull goes ahead. It sees the offer under the write lock, which may have other items
-	// than the earlier ones.
+	// Accepts decides whether the pull proceeds. It is called under the write lock, with an offer that may contain
+	// different items from earlier offers.
 	Accepts(Offer) bool
 	// Format returns the output for the accepted offer.
 	Format(Offer) []byte
@@ -45,7 +45,7 @@ type Handover struct {
 // errDeclined ends the transaction of a declined offer without a commit.
 var errDeclined = errors.New("app: the recipient has declined the offer")
 
-// PullFor is [Inbox.Pull] for a recipient, which takes the place of p.Form. If the recipient declines, nothing is
+// PullFor is like [Inbox.Pull], but a recipient takes the place of p.Form. If the recipient declines, nothing is
 // written or marked, and that is not an error.
 func (in *Internal) PullFor(ctx context.Context, recipient Recipient, p Pull, w io.Writer) (Handover, error) {
 	run, err := in.newOfferingRun(p)

@@ -18,16 +18,16 @@ type (
 		Dropped      int64  `json:"dropped"`
 		Lease        int64  `json:"lease"` // seconds
 	}
-	// NackRow is an item that was given back.
+	// NackRow is an item that was released for another attempt.
 	NackRow struct {
 		Item         int64  `json:"item"`
 		Subscription string `json:"subscription"`
 		Nacked       bool   `json:"nacked"` // always true
 		Attempts     int64  `json:"attempts"`
 		Parked       bool   `json:"parked"`
-		Until        int64  `json:"until,omitempty"` // Unix second from which pulls can get it
+		Until        int64  `json:"until,omitempty"` // Unix time from which it can be pulled again
 	}
-	// ExtendRow is an item whose lease has a new end.
+	// ExtendRow is an item whose lease has a new expiry time.
 	ExtendRow struct {
 		Item         int64  `json:"item"`
 		Subscription string `json:"subscription"`

@@ -10,15 +10,15 @@ import (
 	"github.com/tundish-go/tundish/domain/jobs"
 )
 
-// SeenJob names a running or dead job as a user saw it. The methods that take it change nothing, and return
-// [confirm.ErrChanged], if the job has another version by then (WEB-3.9).
+// SeenJob identifies a running or dead job in the state that a user saw. If the job's version has changed since then,
+// the methods that take a SeenJob change nothing and return [confirm.ErrChanged] (WEB-3.9).
 type SeenJob struct {
 	Item         int64
 	Subscription string
 	Version      confirm.Version
 }
 
-// AckSeen acks a running job in the place of its holder.
+// AckSeen acks a running job on behalf of the lease holder.
 func (in *Internal) AckSeen(ctx context.Context, job SeenJob, note string) error {
 	if err := inbox.CheckNote(note); err != nil {
 		return err
@@ -29,7 +29,7 @@ func (in *Internal) AckSeen(ctx context.Context, job SeenJob, note string) error
 	})
 }
 
-// NackSeen gives a running job back in the place of its holder.
+// NackSeen releases a running job on behalf of the lease holder.
 func (in *Internal) NackSeen(ctx context.Context, job SeenJob, reason string) (done Nacked, _ error) {
 	err := in.updateSeen(ctx, job, jobs.Running, func(tx txn.Writer, holder claimant, now time.Time) (err error) {
 		done, err = Nack{Reason: reason}.giveBack(tx, holder, job.Item, now)

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Unsubscribe removes a binding with its position. The subscriber's leases stay until
-// they end (SUB-5).
+// Unsubscribe removes a subscriber and its position from a subscription. The subscriber's leases remain until they
+// expire (SUB-5).
 func (in *Inbox) Unsubscribe(ctx context.Context, name, subscriber string) error {
 	if err := inbox.CheckSubscription(name); err != nil {
 		return err

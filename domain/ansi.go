@@ -2,9 +2,9 @@ package domain
 
 import "strings"
 
-// StripANSI removes terminal escape sequences from text: colors, cursor movements, titles and the
-// targets of links. If a sequence is still unfinished at the end of its line, only its escape
-// character is removed, so that no ordinary text is lost with it (PULL-16).
+// StripANSI removes terminal escape sequences from text: colors, cursor movements, titles and link targets. If a
+// sequence is still unfinished at the end of its line, only its escape character is removed, so that no ordinary text
+// is lost with it (PULL-16).
 func StripANSI(text string) string {
 	before, rest, found := strings.Cut(text, "\x1b")
 	if !found {

@@ -9,8 +9,8 @@ import (
 // TrimBOM returns text without the byte order mark that some editors put before UTF-8 (IN-1).
 func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF")) }
 
-// CheckEncoding returns an error with code Invalid if the first bytes of an input show that it is
-// UTF-16, UTF-32 or gzip. what names the input in the error, such as "the text" (IN-1).
+// CheckEncoding returns an error with code Invalid if the first bytes of an input show that it is UTF-16, UTF-32 or
+// gzip. The what argument names the input in the error, such as "the text" (IN-1).
 func CheckEncoding(what string, start []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(start, []byte(prefix)) }
 	// Without a byte order mark, UTF-16 is recognized by the zero byte beside each ASCII character.

@@ -5,34 +5,33 @@ import (
 	"strings"
 )
 
-// Code says what kind of failure an error is. Adapters map their own errors to one of
-// these codes, and the command line maps each code to an exit code (CMD-4).
+// Code classifies an error. Adapters map their own errors to one of these codes, and the command line maps each code to
+// an exit code (CMD-4).
 type Code uint8
 
-// The codes. Internal is the zero value, for a failure without a code.
+// Error codes. Internal is the zero value, for a failure that has no code.
 const (
 	Internal    Code = iota
 	Invalid          // an argument, a name or a rule value is not valid
 	NotFound         // a subscription, binding or item does not exist
-	Claimed          // another subscriber has acked the item or holds a live lease on it
+	Claimed          // another subscriber has acked the item or holds an active lease on it
 	Payload          // the payload is not valid
 	Expression       // an expression cannot be compiled or evaluated
 	Deadline         // the deadline has passed
 	Output           // the output could not be written completely
 	Busy             // other processes kept the database locked
 	Full             // the disk is full
-	ReadOnly         // the file or folder cannot be written
+	ReadOnly         // the file or directory cannot be written
 	Denied           // the operating system refused access
-	Foreign          // the file is not a database of tundish
+	Foreign          // the file is not a tundish database
 	Newer            // the database was written by a newer version
 	Corrupt          // the database is damaged
 	Unsupported      // a database cannot be used there, for example on a network file system
-	IO               // any other error of reading or writing
+	IO               // any other I/O error
 )
 
-// Error is a failure with a code. Text names the value and says what is wrong. Remedy says what to
-// do, or is empty. Neither begins with a capital letter or ends with a full stop. Err is the cause,
-// or nil.
+// Error is a failure with a code. Text names the value and says what is wrong. Remedy says what to do, or is empty.
+// Neither begins with a capital letter or ends with a period. Err is the cause, or nil.
 type Error struct {
 	Code   Code
 	Text   string

@@ -10,7 +10,7 @@ import (
 // A job's handler and a prompt's deliverer mark an error by wrapping it in one of the types below. Both kinds of
 // worker understand all of them (LIB-7.2).
 
-// ParkError asks the worker to give up at once, and to keep the job or the prompt for a person.
+// ParkError asks the worker to give up immediately and keep the job or prompt for a person to review.
 type ParkError struct{ Err error }
 
 func (e *ParkError) Error() string { return messageOr(e.Err, "parked by its handler") }
@@ -18,7 +18,8 @@ func (e *ParkError) Error() string { return messageOr(e.Err, "parked by its hand
 // Unwrap returns the cause.
 func (e *ParkError) Unwrap() error { return e.Err }
 
-// PointlessError is a ParkError that also reports an answer: the receiver has refused, and would do so every time.
+// PointlessError is a ParkError that also reports a definite response: the receiver rejected the request and always
+// will.
 type PointlessError struct{ Err error }
 
 func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
@@ -26,7 +27,7 @@ func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused f
 // Unwrap returns the cause.
 func (e *PointlessError) Unwrap() error { return e.Err }
 
-// PostponeError asks the worker to try again after a pause, without using up an attempt.
+// PostponeError asks the worker to retry after a delay, without using up an attempt.
 type PostponeError struct{ After time.Duration }
 
 func (e *PostponeError) Error() string {
@@ -51,14 +52,14 @@ func messageOr(err error, otherwise string) string {
 	return err.Error()
 }
 
-// Marks says what an error asks of a worker. At most one of GivesUp and Postpones is set.
+// Marks describes what an error asks of a worker. At most one of GivesUp and Postpones is set.
 type Marks struct {
 	GivesUp   bool
 	Postpones bool
-	Pause     time.Duration // the one that was asked for, even if giving up has precedence
+	Pause     time.Duration // the requested delay, even if giving up takes precedence
 }
 
-// MarksOf finds the marks of an error, however they are wrapped or joined. Giving up has precedence.
+// MarksOf finds the marks of an error, however they are wrapped or joined. Giving up takes precedence.
 func MarksOf(err error) Marks {
 	_, isParked := errors.AsType[*ParkError](err)
 	_, isPointless := errors.AsType[*PointlessError](err)

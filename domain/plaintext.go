@@ -8,7 +8,8 @@ import (
 
 // This file decides whether an input is text that can become a job, for publish --raw and work --file.
 
-// CheckPlainText returns an error unless an input is plain text in UTF-8. what names the input in the error.
+// CheckPlainText returns an error unless an input is plain text in UTF-8. The what argument names the input in the
+// error.
 func CheckPlainText(what string, input []byte) error {
 	return cmp.Or(CheckNotBinary(what, input), CheckUTF8(what, input))
 }

@@ -43,8 +43,8 @@ func Plain(text string) bool {
 	return true
 }
 
-// Escape replaces newlines, tabs and [Hidden] characters in text by JSON's \u escapes. The result
-// is one line. If text is compact JSON, its meaning stays the same (PULL-16, CMD-5).
+// Escape replaces newlines, tabs and [Hidden] characters in text with JSON \u escapes. The result is one line. If text
+// is compact JSON, its meaning stays the same (PULL-16, CMD-5).
 func Escape(text string) string {
 	if Plain(text) {
 		return text
@@ -85,8 +85,8 @@ func writeUnit(b *strings.Builder, unit rune) {
 // MaxLabelBytes is the maximum length of a label, such as a queue name or a key. See [CheckLabel].
 const MaxLabelBytes = 255
 
-// CheckLabel returns an error with code Invalid unless s is 1 to 255 bytes of UTF-8 without
-// [Hidden] characters, newlines and tabs (OBJ-5, OUT-1). what names the value in the error.
+// CheckLabel returns an error with code Invalid unless s is 1 to 255 bytes of UTF-8 without [Hidden] characters,
+// newlines or tabs (OBJ-5, OUT-1). The what argument names the value in the error.
 func CheckLabel(what, s string) error {
 	switch {
 	case s == "":
@@ -116,7 +116,7 @@ func JSON(value any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Shorten cuts a text to 40 bytes and an ellipsis, for use in an error message.
+// Shorten truncates a text to 40 bytes plus an ellipsis, for use in an error message.
 func Shorten(s string) string {
 	const most = 40
 	if len(s) <= most {
@@ -125,7 +125,7 @@ func Shorten(s string) string {
 	return Truncate(s, most) + "…"
 }
 
-// Truncate cuts a text to at most size bytes, at the end of a character.
+// Truncate shortens a text to at most size bytes, on a character boundary.
 func Truncate(text string, size int) string {
 	if len(text) <= size {
 		return text

@@ -5,17 +5,16 @@ import (
 	"time"
 )
 
-// Clock returns the time. Implementations are safe for concurrent use.
+// Clock is a source of time. Implementations must be safe for concurrent use.
 type Clock interface {
-	// Now returns the wall clock. Ages, leases and due times depend on it. It can jump
-	// in both directions.
+	// Now returns the wall-clock time. Ages, leases and due times depend on it. It can jump in both directions.
 	Now() time.Time
-	// Elapsed returns the time since some fixed moment, on a clock that never jumps. It
-	// limits scans, evaluations and waits.
+	// Elapsed returns the time since an arbitrary fixed point, on a monotonic clock. It is used to time out scans,
+	// evaluations and waits.
 	Elapsed() time.Duration
 }
 
-// SystemClock returns the clock of the machine.
+// SystemClock returns the local machine's clock.
 func SystemClock() Clock { return systemClock{start: time.Now()} }
 
 type systemClock struct{ start time.Time }
@@ -23,14 +22,14 @@ type systemClock struct{ start time.Time }
 func (systemClock) Now() time.Time           { return time.Now() }
 func (c systemClock) Elapsed() time.Duration { return time.Since(c.start) }
 
-// ServerClock is a [Clock] that follows a server's time, regardless of this machine's wall clock.
-// Until the first call of Set, Now returns the zero time.
+// ServerClock is a [Clock] that follows a server's time, regardless of this machine's wall clock. Until the first call
+// to Set, Now returns the zero time.
 type ServerClock struct {
 	start       time.Time
 	serverStart atomic.Int64 // the server's Unix nanoseconds at start; 0 if they are not known
 }
 
-// NewServerClock returns a ServerClock without a time.
+// NewServerClock returns a ServerClock whose time is not set yet.
 func NewServerClock() *ServerClock { return &ServerClock{start: time.Now()} }
 
 // Set synchronizes the clock with the server's current time.

@@ -24,8 +24,7 @@ import (
 )
 
 const (
-	// DefaultDatabase is the path of the database if neither a flag nor the configuration names one
-	// (CFG-2).
+	// DefaultDatabase is the database path if neither a flag nor the configuration names one (CFG-2).
 	DefaultDatabase = "~/.local/state/tundish/tundish.db"
 
 	defaultFile  = "~/.config/tundish/config.yml"
@@ -35,17 +34,17 @@ const (
 // Config is a configuration. The zero value means that nothing is set, as without a file
 // (CFG-2).
 type Config struct {
-	// Database is the path of the database, or the address of a server. Empty means the default. A
-	// relative path in the file has been joined with the file's folder, so it is relative only if
-	// the file's own path is. It may contain "..", which only package syspath applies correctly.
+	// Database is the path of the database, or the address of a server. Empty means the default. A relative path in the
+	// file is resolved against the file's directory, so it is relative only if the file's own path is. It may contain
+	// "..", which only package syspath handles correctly.
 	Database string
-	// Password is the password of the server's address. It has been removed from Database.
+	// Password is the password from the server's address, which is removed from Database.
 	Password string
-	// ContainerOnly is the user's promise that the database is opened only from inside a container,
-	// and never from the machine that runs the container. It allows changes to a database in a
-	// folder that Docker Desktop or virtiofs shares with that machine (STO-5).
+	// ContainerOnly is the user's promise that the database is opened only from inside a container, and never from the
+	// machine that runs the container. It allows changes to a database in a directory that Docker Desktop or virtiofs
+	// shares with that machine (STO-5).
 	ContainerOnly bool
-	// NoLastWords says that last_words is false, so what an agent last said is neither kept nor shown (SEE-6).
+	// NoLastWords indicates that last_words is false, so an agent's last message is neither stored nor shown (SEE-6).
 	NoLastWords bool
 	// Queues holds the retention limits of the queues that the file lists.
 	Queues map[string]inbox.Retention
@@ -53,7 +52,7 @@ type Config struct {
 	Listen Listen
 	Watch  Watch
 	Notify Notify
-	// Warnings name the settings that are valid, but may not mean what their author meant.
+	// Warnings describe settings that are valid but may not do what their author intended.
 	Warnings []string
 }
 

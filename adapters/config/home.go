@@ -6,8 +6,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/syspath"
 )
 
-// UnderHome replaces a leading ~/ in a path with the home folder. Shells do that too, but not in an
-// argument such as --db=~/x.db (CFG-3).
+// UnderHome replaces a leading ~/ in a path with the home directory. Shells do this too, but not in an argument such as
+// --db=~/x.db (CFG-3).
 func UnderHome(path string, home func() (string, error)) (string, error) {
 	rest, hasTilde := strings.CutPrefix(path, "~/")
 	if !hasTilde {

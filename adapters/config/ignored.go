@@ -6,11 +6,12 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// IgnoredVariable returns a note if an environment variable points to another inbox than database, and otherwise "".
-// Nothing obeys these variables, because a hook or cron would not see them, and would use another inbox (CFG-1.6).
-// Call it only if the user has not named the database. file is the configuration that they have named, if any.
+// IgnoredVariable returns a note if an environment variable points to an inbox other than database, and "" otherwise.
+// These variables are never honored, because a hook or cron job would not see them and would use a different inbox
+// (CFG-1.6). Call it only if the user did not specify the database. The file argument is the configuration file that
+// the user specified, if any.
 //
-// The note leaves out the variable's value, which may contain a password.
+// The note omits the variable's value, which may contain a password.
 func IgnoredVariable(database, file string, getenv func(string) string, home func() (string, error)) string {
 	pointsElsewhere := func(variable, used string) bool {
 		if getenv(variable) == "" {

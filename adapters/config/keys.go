@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Outbox holds the settings under the key outbox. A zero field means its default (OUT-16).
+// Outbox holds the settings under the outbox key. A zero field selects the default (OUT-16).
 type Outbox struct {
 	outbox.Config
 	Drain  time.Duration // how long a worker waits for its sends at shutdown
@@ -22,7 +22,7 @@ type Outbox struct {
 	value  // the section's file and line, which the method Wrong puts into errors
 }
 
-// Route says how the prompts of some workspaces are delivered.
+// Route specifies how prompts for matching workspaces are delivered.
 type Route struct {
 	Workspace  string // a pattern; empty matches everything
 	Deliver    string // an unparsed SPEC such as exec:PROGRAM; Verify and Ledger are SPECs too

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// Listen holds the settings under the key listen, which are about webhooks.
+// Listen holds the webhook settings under the listen key.
 type Listen struct {
 	// Hosts lists the host names, in lower case, that a request may be addressed to besides the
 	// loopback names.

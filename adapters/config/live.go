@@ -22,8 +22,8 @@ type Live struct {
 	loadedFile fs.FileInfo // the file as it was at the last reload; nil before the first
 }
 
-// Follow returns a Live that starts with the settings that Load has returned for path and home. It
-// does not read the file yet.
+// Follow returns a Live that starts with the settings that Load returned for path and home. It does not read the file
+// yet.
 func Follow(settings Config, path string, home func() (string, error)) *Live {
 	return &Live{settings: settings, home: home, path: sync.OnceValue(func() string {
 		file, err := UnderHome(cmp.Or(path, defaultFile), home)
@@ -34,23 +34,23 @@ func Follow(settings Config, path string, home func() (string, error)) *Live {
 	})}
 }
 
-// Owner returns HOST:PATH, the machine's host name and the configuration file's path. The database
-// remembers retention limits under this name, to tell apart the configurations that use it (RET-5).
+// Owner returns HOST:PATH, the machine's host name and the configuration file's path. The database records retention
+// limits under this name, to tell apart the configurations that use it (RET-5).
 func (l *Live) Owner() string {
 	host, _ := os.Hostname() // without a host name, the path must do
 	absolute, _ := syspath.Abs(l.path())
 	return host + ":" + cmp.Or(absolute, l.path())
 }
 
-// Retention returns the limits that the configuration file now gives a queue. If a process kept the
-// limits that it had read at its start, it would override limits that the user has raised since,
-// and delete items that should be kept (RET-5).
+// Retention returns the limits that the configuration file currently sets for a queue. If a process kept the limits it
+// read at startup, it would override limits that the user has since raised and delete items that should be kept
+// (RET-5).
 func (l *Live) Retention(queue string) inbox.Retention {
 	settings := l.current()
 	return settings.Retention(queue)
 }
 
-// Configured reports whether the file lists a queue now.
+// Configured reports whether the file currently lists a queue.
 func (l *Live) Configured(queue string) bool {
 	_, listed := l.current().Queues[queue]
 	return listed
@@ -59,10 +59,10 @@ func (l *Live) Configured(queue string) bool {
 // Servers returns the current value of watch.hosts.
 func (l *Live) Servers() forges.Servers { return l.current().Watch.Hosts }
 
-// NoLastWords reports whether last_words is false now.
+// NoLastWords reports whether last_words is currently false.
 func (l *Live) NoLastWords() bool { return l.current().NoLastWords }
 
-// Password returns the current password of the database (SRV-3).
+// Password returns the current database password (SRV-3).
 func (l *Live) Password() string { return l.current().Password }
 
 // current returns the settings, after reloading the file if it has changed. It keeps the previous

@@ -9,11 +9,12 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 )
 
-// Notify holds the settings under the key notify (NOTIFY-1).
+// Notify holds the settings under the notify key (NOTIFY-1).
 type Notify struct {
 	Command []string // the program and its arguments; nil for none
 	As      string   // the name whose mail causes notifications; empty for the user whom agents are told to ask
-	// NoPlainStops says that plain_stops is false, so a stop without a reason is neither listed nor notified (SEE-8.6).
+	// NoPlainStops indicates that plain_stops is false, so a stop without a reason is not listed and causes no
+	// notification (SEE-8.6).
 	NoPlainStops bool
 }
 

@@ -24,8 +24,8 @@ const SourcesFile = "~/.config/tundish/sources.yml"
 // release has stored for it.
 const sourcesReading = "2"
 
-// ReadSources reads the user's sources.yml, but does not parse it yet. The errors of the result's Parse are
-// *domain.Error values. compile returns the mistake in a jq expression, if there is one.
+// ReadSources reads the user's sources.yml, but does not parse it yet. The result's Parse method returns *domain.Error
+// values. The compile function returns the error in a jq expression, if there is one.
 func ReadSources(home func() (string, error), compile func(string) error) source.File {
 	path, err := UnderHome(SourcesFile, home)
 	if err != nil { // without a home folder, there is no such file

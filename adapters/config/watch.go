@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forges"
 )
 
-// Watch holds the settings under the key watch, which are for the poller (WATCH-3).
+// Watch holds the poller settings under the watch key (WATCH-3).
 type Watch struct {
 	Every time.Duration // the time between polls; zero means the default
 	Trust []string      // logins; nil only if the file has no such list
@@ -27,8 +27,8 @@ func (w *Watch) keys(home func() (string, error)) keys {
 	return keys{{"every", &w.Every}, {"trust", w.readTrust}, {"hosts", readHosts}, {"keep_awake", w.readKeepAwake}}
 }
 
-// AwakeLimit returns for how long the poller keeps the machine awake for one thing that a session awaits, or 0
-// if it never does. The default outlasts a host's usage limit of five hours (WATCH-16).
+// AwakeLimit returns how long the poller keeps the machine awake for any one event that a session is waiting for, or 0
+// if it never does. The default is longer than a host's five-hour usage limit (WATCH-16).
 func (w *Watch) AwakeLimit() time.Duration {
 	if w.MaySleep {
 		return 0
@@ -108,7 +108,7 @@ func parseKind(name string) (forges.Kind, error) {
 	return "", fmt.Errorf("%q is not a kind of forge; write one of %s", domain.Shorten(name), strings.Join(names, ", "))
 }
 
-// CheckAPIAddress returns why a token must not be sent to an address, or "" if it may.
+// CheckAPIAddress returns the reason why a token must not be sent to an address, or "" if it may.
 func CheckAPIAddress(address string) string {
 	scheme, rest, _ := strings.Cut(address, "://")
 	host, _, _ := strings.Cut(rest, "/")

@@ -30,8 +30,8 @@ type Deliverer struct {
 // A program can outlive its worker, so the next worker must be able to check whether it still runs.
 var _ delivery.RunningReporter = (*Deliverer)(nil)
 
-// New returns a deliverer for a program and its arguments, which are split at spaces. The program
-// is looked up in PATH at each send. An error has code Invalid.
+// New returns a deliverer for a program and its arguments, which are split at spaces. The program is looked up in PATH
+// for each send. Errors have code Invalid.
 func New(command string) (*Deliverer, error) {
 	program, err := parseCommand(command)
 	if err != nil {
@@ -40,16 +40,15 @@ func New(command string) (*Deliverer, error) {
 	return &Deliverer{command: program, timeouts: defaultTimeouts()}, nil
 }
 
-// Kind is "exec".
+// Kind returns "exec".
 func (*Deliverer) Kind() string { return Kind }
 
-// PeerID is empty, because a process has no id before its start.
+// PeerID returns "", because a process has no id until it starts.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
-// Deliver runs the program for one entry. It stores the program's process id and start time, checks
-// the lease, and only then writes the entry to the program. If one of the first two steps fails,
-// the program gets nothing, and the error is transient and wraps the cause. Deliver returns at most
-// about three seconds after ctx has ended.
+// Deliver runs the program for one entry. It stores the program's process id and start time, checks the lease, and only
+// then writes the entry to the program. If one of the first two steps fails, the program receives no input, and the
+// error is transient and wraps the cause. Deliver returns at most about three seconds after ctx has ended.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	line, err := encodeEntry(send.Entry)
 	if err != nil {

@@ -3,8 +3,8 @@
 //
 // No guide shows this package, so any release may change it.
 //
-// A deliverer's program gets the entry as one line of compact JSON on standard input,
-// which is then closed. It also gets the worker's environment and these variables:
+// A deliverer's program receives the entry as one line of compact JSON on standard input, which is then closed. It also
+// receives the worker's environment and these variables:
 //
 //	TUNDISH_WORKSPACE    the workspace
 //	TUNDISH_SESSION      the session
@@ -13,7 +13,7 @@
 //	TUNDISH_USER         the user, if the entry has one
 //	TUNDISH_DEADLINE_MS  the time for the send in milliseconds, from the start of the program
 //
-// Its exit code is the outcome:
+// Its exit code determines the outcome:
 //
 //	0      delivered
 //	75     not sent, because the receiver is not available now
@@ -25,13 +25,12 @@
 // error. The program must not act before it has read the whole line, because the worker
 // may die or lose the lane before writing it.
 //
-// The program leads a process group. When its time is up, the group gets SIGTERM, and
-// SIGKILL two seconds later. If the worker dies, Linux kills the program.
+// The program leads a process group. On timeout, the group receives SIGTERM, followed by SIGKILL two seconds later. If
+// the worker dies, Linux kills the program.
 //
-// A verifier's program gets the same input, and prints delivered, absent or inconclusive.
-// A ledger's program gets the first four variables, and prints the state of that attempt,
-// or nothing. Both must exit with 0.
+// A verifier's program receives the same input, and prints delivered, absent or inconclusive. A ledger's program
+// receives the first four variables, and prints the state of that attempt, or nothing. Both must exit with 0.
 //
-// Each program runs in the folder that was the working folder at the call of its constructor. It
-// runs without a shell, so the constructors refuse shell syntax, such as a pipe or a variable.
+// Each program runs in the directory that was current when its constructor was called. It runs without a shell, so the
+// constructors reject shell syntax, such as a pipe or a variable.
 package deliverexec

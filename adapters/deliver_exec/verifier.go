@@ -13,7 +13,7 @@ import (
 // maxOutput is how many bytes a verifier or a ledger may print.
 const maxOutput = 256
 
-// Verifier runs a program to find out whether a send has arrived. It is safe for concurrent use.
+// Verifier runs a program to check whether a send arrived. It is safe for concurrent use.
 type Verifier struct {
 	kind     string
 	command  command
@@ -22,8 +22,8 @@ type Verifier struct {
 
 var _ delivery.Verifier = (*Verifier)(nil)
 
-// NewVerifier returns a verifier for a program and its arguments, which are split at spaces. Kind
-// is the kind of deliverer whose sends it can verify, or empty for any. An error has code Invalid.
+// NewVerifier returns a verifier for a program and its arguments, which are split at spaces. Kind is the kind of
+// deliverer whose sends it can verify, or empty for any. Errors have code Invalid.
 func NewVerifier(kind, command string) (*Verifier, error) {
 	program, err := parseCommand(command)
 	if err != nil {
@@ -32,11 +32,11 @@ func NewVerifier(kind, command string) (*Verifier, error) {
 	return &Verifier{kind: kind, command: program, timeouts: defaultTimeouts()}, nil
 }
 
-// Kind is the kind that was given to NewVerifier.
+// Kind returns the kind passed to NewVerifier.
 func (v *Verifier) Kind() string { return v.kind }
 
-// Verify runs the program for one entry. The verdict is inconclusive unless the program prints
-// "delivered" or "absent" and exits with 0. The error then says why.
+// Verify runs the program for one entry. The verdict is inconclusive unless the program prints "delivered" or "absent"
+// and exits with 0. For an inconclusive verdict, the error explains why.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
 	line, err := encodeEntry(entry)
 	if err != nil {

@@ -30,11 +30,11 @@ type Deliverer struct {
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
 
-// New returns a deliverer for a queue. An error has code Invalid.
+// New returns a deliverer for a queue. Errors have code Invalid.
 //
-// The function publish must store a message durably in the inbox. If the queue already has one with
-// the same Dedupe, it must do nothing and return nil. Its errors must have the codes of package
-// domain, and it must be safe for concurrent use.
+// The publish function must store a message durably in the inbox. If the queue already has one with the same Dedupe, it
+// must do nothing and return nil. Its errors must have codes from package domain, and it must be safe for concurrent
+// use.
 func New(queue string, publish func(context.Context, Message) error) (*Deliverer, error) {
 	if err := domain.CheckLabel("queue", queue); err != nil {
 		return nil, err
@@ -42,10 +42,10 @@ func New(queue string, publish func(context.Context, Message) error) (*Deliverer
 	return &Deliverer{queue: queue, publish: &publish}, nil
 }
 
-// Kind is "inbox".
+// Kind returns "inbox".
 func (*Deliverer) Kind() string { return Kind }
 
-// PeerID is empty, because the inbox identifies a send by the entry's id.
+// PeerID returns "", because the inbox identifies a send by the entry's id.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
 // Deliver publishes one entry. A failure is never ambiguous, because publishing the same entry

@@ -26,8 +26,7 @@ const (
 // defaultUser is the user name that the server expects by default.
 const defaultUser = "opencode"
 
-// Options are the options of New and NewVerifier. The zero value is for a server without a
-// password.
+// Options configures New and NewVerifier. The zero value is for a server without a password.
 type Options struct {
 	// Login returns the credentials, and is called before each request. An empty user means
 	// "opencode". An empty password, or a nil function, means no authentication. If it returns an

@@ -43,9 +43,8 @@ func isAssignedCondition(q *gojq.Query) bool {
 	}
 }
 
-// Stray implements ports.Expressions (CMD-3). It returns the first field that text reads from the
-// item although items have no such field, or "". It inspects only those parts of the expression
-// whose input is certainly the item.
+// Stray implements ports.Expressions (CMD-3). It returns the first nonexistent item field that text reads, or "". It
+// inspects only those parts of the expression whose input is known to be the item.
 func (e *Engine) Stray(text string) (name string) {
 	q := parseKnown(text)
 	if q == nil {

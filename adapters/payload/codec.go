@@ -12,8 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// Codec implements ports.Payloads (PUB-1). The zero value is ready. It is safe for
-// concurrent use.
+// Codec implements ports.Payloads (PUB-1). The zero value is ready to use. It is safe for concurrent use.
 type Codec struct{}
 
 var _ ports.Payloads = Codec{}
@@ -21,8 +20,8 @@ var _ ports.Payloads = Codec{}
 // New returns a Codec.
 func New() Codec { return Codec{} }
 
-// Canonical implements ports.Payloads. It tokenizes raw once, or twice if an object repeats a name.
-// A maxDepth over 10,000 counts as 10,000, the limit of the tokenizer.
+// Canonical implements ports.Payloads. It tokenizes raw once, or twice if an object repeats a name. A maxDepth over
+// 10,000 is treated as 10,000, the tokenizer's limit.
 func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	out, err := canonicalize(raw)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // The calls in this file write nothing. They read the receipts, then the table, and then the inbox's
 // items, so that a concurrent move cannot hide a message.
 
-// JobByKey is [app.Inbox.JobByKey], but also finds a message that has not been moved yet.
+// JobByKey is like [app.Inbox.JobByKey], but also finds a message that has not been moved yet.
 func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error) {
 	receipts, err := r.receipts(ctx)
 	if err != nil {

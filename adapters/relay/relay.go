@@ -1,6 +1,6 @@
-// Package relay lets an application publish in a transaction of its own SQLite database. A message
-// becomes a row of one table there, and is moved to the inbox after the commit (LIB-8). move.go
-// explains why each row is published once, and identity.go and follow.go how it finds its own inbox.
+// Package relay lets an application publish within a transaction on its own SQLite database. A message is stored as a
+// row in a table there and is moved to the inbox after the commit (LIB-8). move.go explains why each row is published
+// exactly once, and identity.go and follow.go how it finds its own inbox.
 //
 // No guide shows this package, so any release may change it.
 package relay
@@ -54,8 +54,8 @@ const registerTime = 5 * time.Second
 // closeTime is how long Close, and the end of a test, wait for either database.
 const closeTime = time.Second
 
-// Open creates the tables in db, unless they exist. inboxPath is the inbox's file, or the address
-// of its server. log returns the current logger. The caller must call Close before it closes the inbox.
+// Open creates the tables in db if they do not exist. inboxPath is the inbox's file, or the address of its server. log
+// returns the current logger. The caller must call Close before it closes the inbox.
 func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log func() *slog.Logger) (*Relay, error) {
 	t := table{db}
 	s, err := t.describe(ctx)
@@ -101,7 +101,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	return r, nil
 }
 
-// Close ends the checks that run in the background, and follows the inbox for the last time.
+// Close stops the background checks and follows the inbox one last time.
 func (r *Relay) Close() {
 	defer time.Sleep(interrupterTime) // the driver does not signal the end of its interrupter
 	r.watchdog.close()

@@ -4,8 +4,9 @@ import "context"
 
 type cleanupKey struct{}
 
-// WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an
-// application's database, *cleanup is set to a function that removes the inbox's rows from there (LIB-9.4).
+// WithTestCleanup returns a context indicating that an inbox opened with it lasts only as long as a test. If the inbox
+// has an application database, *cleanup is set to a function that removes the inbox's rows from that database
+// (LIB-9.4).
 func WithTestCleanup(ctx context.Context, cleanup *func()) context.Context {
 	return context.WithValue(ctx, cleanupKey{}, cleanup)
 }

@@ -12,7 +12,7 @@ import (
 	driver "github.com/tundish-go/tundish/adapters/sqlite_cgo"
 )
 
-// Options are the options of Open.
+// Options configures Open.
 type Options = driver.Options
 
 // Open returns a store for the file at path.

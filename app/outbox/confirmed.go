@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// SeenEntry names an entry as a user saw it. Its methods change nothing, and return [confirm.ErrChanged], if the entry
-// has another version by then (WEB-3.9).
+// SeenEntry identifies an entry in the state that a user saw. If the entry's version has changed since then, its
+// methods change nothing and return [confirm.ErrChanged] (WEB-3.9).
 //
 // It is for tundish's own programs. Do not use it, because any release may change it.
 type SeenEntry struct {
@@ -18,12 +18,12 @@ type SeenEntry struct {
 	Version confirm.Version
 }
 
-// Retry is [Service.RetryWith] for the entry.
+// Retry retries the entry, as [Service.RetryWith] does.
 func (seen SeenEntry) Retry(ctx context.Context, s *Service, o RetryOptions) (RetryResult, error) {
 	return s.retry(ctx, seen.Lane, seen.ID, o, seen.find)
 }
 
-// Dismiss is [Service.Dismiss] for the entry.
+// Dismiss dismisses the entry, as [Service.Dismiss] does.
 func (seen SeenEntry) Dismiss(ctx context.Context, s *Service) (DismissResult, error) {
 	return s.dismiss(ctx, seen.Lane, seen.ID, seen.find)
 }

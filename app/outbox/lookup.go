@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Fate is the result of [Service.Lookup]. Its field State says what has become of the prompt, and the others are:
+// Fate is the result of [Service.Lookup]. Its State field reports what happened to the prompt. The other fields are:
 //
 //	ID          string     the entry's id; empty if the prompt is unknown
 //	AcceptedAt  time.Time
@@ -17,22 +17,22 @@ import (
 //	Entry       *Entry     as List returns it; nil unless the prompt is waiting
 type Fate = outbox.Fate
 
-// State says what has become of a prompt.
+// State describes what happened to a prompt.
 type State = outbox.State
 
 // The values of State.
 const (
-	StateWaiting   = outbox.StateWaiting // it is still in the outbox; with StatusError, it waits for a person
+	StateWaiting   = outbox.StateWaiting // still in the outbox; with StatusError, it waits for a person
 	StateDelivered = outbox.StateDelivered
 	StateDismissed = outbox.StateDismissed
-	StateUnknown   = outbox.StateUnknown // it was never accepted, or has been forgotten
+	StateUnknown   = outbox.StateUnknown // never accepted, or no longer remembered
 )
 
-// Lookup says what has become of the prompt that [Service.Accept] got with a client message id. It only reads, and gives
-// the same answer in every process that uses the database, so a client can poll it (OUT-9.4).
+// Lookup reports what happened to the prompt that was passed to [Service.Accept] with the given client message id. It
+// is read-only and returns the same answer in every process that uses the database, so a client can poll it (OUT-9.4).
 //
 // A prompt is remembered for Config.DedupeTTL after it was delivered or dismissed, by default a day. An unknown id is
-// not an error. An empty or invalid name returns ErrInvalid.
+// not an error. If a name is empty or invalid, Lookup returns ErrInvalid.
 func (s *Service) Lookup(ctx context.Context, workspaceID, sessionID, clientMessageID string) (Fate, error) {
 	err := cmp.Or(
 		domain.CheckLabel("workspace", workspaceID), domain.CheckLabel("session", sessionID),

@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ParkWorkspace pauses delivery to a workspace. It gives the workspace's entries the status parked,
-// except those in error. Entries that are accepted later are parked too, until UnparkWorkspace is
-// called. It returns how many entries it has parked.
+// ParkWorkspace pauses delivery to a workspace. It sets the status of the workspace's entries to parked, except for
+// those in error. Entries that are accepted later are parked too, until UnparkWorkspace is called. It returns how many
+// entries it parked.
 func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string) (int, error) {
 	if err := domain.CheckLabel("workspace", workspaceID); err != nil {
 		return 0, err
@@ -30,8 +30,8 @@ func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string)
 	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status != StatusParked && e.Status != StatusError }, outbox.Parked{Reason: reason})
 }
 
-// UnparkWorkspace undoes ParkWorkspace, and returns how many entries it has unparked. Those that
-// were being sent when they were parked are verified first.
+// UnparkWorkspace undoes ParkWorkspace and returns how many entries it unparked. Entries that were being sent when they
+// were parked are verified first.
 func (s *Service) UnparkWorkspace(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -42,9 +42,8 @@ func (s *Service) UnparkWorkspace(ctx context.Context, workspaceID string) (int,
 	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status == StatusParked }, outbox.Unparked{})
 }
 
-// CleanupWorkspace deletes all data of a workspace, and returns the number of deleted rows of all
-// kinds. A lease that is in use stays until its worker is done. A send that ends later does not
-// bring its entry back (OUT-11).
+// CleanupWorkspace deletes all of a workspace's data and returns the number of deleted rows of all kinds. A lease that
+// is in use remains until its worker finishes. A send that completes later does not restore its entry (OUT-11).
 func (s *Service) CleanupWorkspace(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err

@@ -9,13 +9,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// RetryOptions are the options of [Service.RetryWith].
+// RetryOptions configures [Service.RetryWith].
 type RetryOptions struct {
 	// Resend sends an entry with an unknown outcome again. It may arrive twice.
 	Resend bool
 }
 
-// ErrFateUnknown reports that a retry was refused because it could deliver the entry twice.
+// ErrFateUnknown reports that a retry was rejected because it could deliver the entry twice.
 var ErrFateUnknown error = &domain.Error{
 	Code: domain.Claimed, Text: "nobody knows whether the last send arrived, and there is no verifier",
 	Remedy: "look at the session, then dismiss the entry or send it again",
@@ -24,15 +24,14 @@ var ErrFateUnknown error = &domain.Error{
 // Retry resumes the delivery of an entry in error. All counters are reset, except the attempt number
 // (OUT-8). The result is valid only if the error is nil.
 //
-// If the entry's outcome is unknown, the worker verifies it first. The calling process needs no
-// verifier for that. The exception is an entry whose Reason is "no verifier": if this Service has
-// none either, the error is [ErrFateUnknown]. Let a person look at the session, and then call
-// [Service.Dismiss], or [Service.RetryWith] with Resend.
+// If the entry's outcome is unknown, the worker verifies it first. The calling process needs no verifier for that. The
+// exception is an entry whose Reason is "no verifier": if this Service has none either, the error is [ErrFateUnknown].
+// In that case, have a person inspect the session, and then call [Service.Dismiss], or [Service.RetryWith] with Resend.
 func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) (RetryResult, error) {
 	return s.RetryWith(ctx, workspaceID, sessionID, id, RetryOptions{})
 }
 
-// RetryWith is Retry with options.
+// RetryWith is like Retry, but accepts options.
 func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id string, o RetryOptions) (RetryResult, error) {
 	return s.retry(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID}, id, o, findEntry)
 }
@@ -110,7 +109,7 @@ func findEntry(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err
 	return entry, true, leased && lease.EntryID == id, err
 }
 
-// Holder returns the lease of a lane. Ok is false if the lane has none.
+// Holder returns the lease of a lane. The ok result is false if the lane has none.
 func (s *Service) Holder(ctx context.Context, workspaceID, sessionID string) (lease Lease, ok bool, err error) {
 	return s.leaseOf(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID})
 }

@@ -27,46 +27,46 @@ import (
 //	NextAttemptAt    time.Time        zero means now
 //	PeerID           string           identifies the last send at the receiver
 //
-// [github.com/tundish-go/tundish/domain/outbox.Entry] has all fields.
+// See [github.com/tundish-go/tundish/domain/outbox.Entry] for all fields.
 type Entry = outbox.Entry
 
 // These aliases let callers use the outbox without importing domain/outbox and ports/delivery.
 type (
-	// Config has limits and times. The zero value means the defaults.
-	// [github.com/tundish-go/tundish/domain/outbox.Config] has its fields.
+	// Config holds limits and timeouts. The zero value selects the defaults. See
+	// [github.com/tundish-go/tundish/domain/outbox.Config] for its fields.
 	Config = outbox.Config
-	// FieldError says which field of a Config is not valid.
-	// [github.com/tundish-go/tundish/domain/outbox.FieldError] has its fields.
+	// FieldError identifies an invalid field of a Config. See [github.com/tundish-go/tundish/domain/outbox.FieldError]
+	// for its fields.
 	FieldError = outbox.FieldError
-	// Duplicate is the error that Accept returns if the client message id was used before.
-	// [github.com/tundish-go/tundish/domain/outbox.Duplicate] has its fields.
+	// Duplicate is the error that Accept returns if the client message id was already used. See
+	// [github.com/tundish-go/tundish/domain/outbox.Duplicate] for its fields.
 	Duplicate = outbox.Duplicate //nolint:errname // the name is the contract of those who embed an outbox
 	// Verdict is the result of a verification: [VerdictDelivered], [VerdictAbsent] or [VerdictInconclusive].
 	Verdict = outbox.Verdict
-	// Order says which entry of a lane is sent next: [OrderDue], [OrderStrict] or [OrderTurns].
+	// Order determines which entry of a lane is sent next: [OrderDue], [OrderStrict] or [OrderTurns].
 	Order = outbox.Order
-	// Lease is the right of a worker to work on a lane.
-	// [github.com/tundish-go/tundish/domain/outbox.Lease] has its fields.
+	// Lease is a worker's right to process a lane. See [github.com/tundish-go/tundish/domain/outbox.Lease] for its
+	// fields.
 	Lease = outbox.Lease
-	// LedgerProbe queries the receiver's ledger, its own record of the attempts that it has seen.
-	// [github.com/tundish-go/tundish/ports/delivery.LedgerProbe] has its signature.
+	// LedgerProbe queries the receiver's ledger, its own record of the attempts that it has seen. See
+	// [github.com/tundish-go/tundish/ports/delivery.LedgerProbe] for its signature.
 	LedgerProbe = delivery.LedgerProbe
-	// AmbiguousError says that the outcome is unknown. Its field Err is the cause.
+	// AmbiguousError indicates that the outcome is unknown. Its Err field is the cause.
 	AmbiguousError = outbox.AmbiguousError
-	// TransientDeliveryError says that the entry was not delivered, because the receiver is not
-	// available. Its field Err is the cause.
+	// TransientDeliveryError indicates that the entry was not delivered because the receiver is unavailable. Its Err
+	// field is the cause.
 	TransientDeliveryError = outbox.TransientDeliveryError
-	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt. Its field Err is
-	// the cause.
+	// PriorAttemptPendingError indicates that an earlier attempt is still pending at the receiver. Its Err field is the
+	// cause.
 	PriorAttemptPendingError = outbox.PriorAttemptPendingError
-	// PointlessError says that the receiver would refuse the entry every time. Its field Err is the cause.
+	// PointlessError indicates that the receiver will always reject the entry. Its Err field is the cause.
 	PointlessError = outbox.PointlessError
-	// RetryAfterError says that the receiver has asked for a pause before the next send. Its field After is the
-	// pause, and Err is the cause.
+	// RetryAfterError indicates that the receiver asked for a delay before the next send. Its After field is the delay,
+	// and Err is the cause.
 	RetryAfterError = outbox.RetryAfterError
 )
 
-// The statuses of entries, the states of ledgers, the verdicts and the orders.
+// Entry statuses, ledger states, verdicts and delivery orders.
 const (
 	StatusPending    = outbox.StatusPending
 	StatusDelivering = outbox.StatusDelivering
@@ -90,64 +90,63 @@ const (
 
 	OrderDue    = outbox.OrderDue
 	OrderStrict = outbox.OrderStrict
-	OrderTurns  = outbox.OrderTurns // for the deliverer of opencode: each prompt gets a turn of its own
+	OrderTurns  = outbox.OrderTurns // for the opencode deliverer: each prompt gets its own turn
 )
 
-// Errors for errors.Is.
+// Errors for use with errors.Is.
 var (
-	ErrCapped    = outbox.ErrCapped    // of Accept: the lane is full
+	ErrCapped    = outbox.ErrCapped    // from Accept: the lane is full
 	ErrInvalid   = domain.ErrInvalid   // an argument is not valid
 	ErrClosed    = storage.ErrClosed   // the store was closed
-	ErrLeaseLost = outbox.ErrLeaseLost // in a send: another worker has taken the lane
+	ErrLeaseLost = outbox.ErrLeaseLost // during a send: another worker took over the lane
 )
 
 // DefaultConfig returns the defaults.
 func DefaultConfig() Config { return outbox.DefaultConfig() }
 
-// Ambiguous marks err as an unknown outcome. The entry is verified, and never blindly
-// sent again. It returns nil for nil.
+// Ambiguous marks err as an unknown outcome. The entry is verified rather than blindly sent again. If err is nil,
+// Ambiguous returns nil.
 func Ambiguous(err error) error { return outbox.Ambiguous(err) }
 
-// Transient marks err as a failure to reach the receiver. Nothing was sent, and the next
-// send has the same attempt number. It returns nil for nil.
+// Transient marks err as a failure to reach the receiver. Nothing was sent, and the next send has the same attempt
+// number. If err is nil, Transient returns nil.
 func Transient(err error) error { return outbox.Transient(err) }
 
-// PriorAttemptPending marks err to say that nothing was sent, because the receiver is still
-// deciding about an earlier attempt.
+// PriorAttemptPending marks err to indicate that nothing was sent because an earlier attempt is still pending at the
+// receiver.
 func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(err) }
 
-// RetryAfter marks err, which may be nil, to say that nothing was sent, and that the receiver has asked for a pause.
-// The pause is capped at one hour, and counts toward MaxTransientFailures instead of MaxAttempts.
+// RetryAfter marks err, which may be nil, to indicate that nothing was sent and that the receiver asked for a delay.
+// The delay is capped at one hour and counts toward MaxTransientFailures instead of MaxAttempts.
 //
-// A job's handler can return it too, in place of RetryAfter of package tundish.
+// A job handler can also return it, in place of RetryAfter from package tundish.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
-// Park marks err, which may be nil, to give an entry up at once. The entry goes to [StatusError], where it waits for
-// a person, and its workspace is not parked. If err is a timeout or a broken connection, or the deliverer's context has
-// ended, the outcome is unknown instead, as after [Ambiguous].
+// Park marks err, which may be nil, so that the worker gives up on the entry immediately. The entry goes to
+// [StatusError], where it waits for a person; its workspace is not parked. If err is a timeout or a broken connection,
+// or the deliverer's context has ended, the outcome is unknown instead, as after [Ambiguous].
 //
-// It is the same mark as Park of package tundish, so a job's handler can return it too.
+// It is equivalent to Park in package tundish, so a job handler can also return it.
 func Park(err error) error { return &domain.ParkError{Err: err} }
 
-// Pointless is [Park] for a refusal that the receiver has certainly given, whatever kind of error err is.
+// Pointless is like [Park], but asserts that the receiver definitely rejected the entry, whatever kind of error err is.
 func Pointless(err error) error { return outbox.Pointless(err) }
 
-// Deliverer delivers one entry. Its context ends after DeliveryTimeout, and does not end with the
-// context of Accept or Run.
+// Deliverer delivers one entry. Its context expires after DeliveryTimeout and is independent of the context passed to
+// Accept or Run.
 //
 // A nil error means delivered. An error can be marked with [Ambiguous], [Transient], [RetryAfter],
 // [PriorAttemptPending], [Park] or [Pointless].
 //
-// An unmarked error counts as an unknown outcome if it is a timeout, a broken connection or a
-// cancellation, or if the context has already ended. It counts as transient if no connection could
-// be made. Any other error means that the entry was certainly not delivered, and it is sent again.
+// An unmarked error counts as an unknown outcome if it is a timeout, a broken connection or a cancellation, or if the
+// context has already ended. It counts as transient if no connection could be made. Any other error means that the
+// entry was definitely not delivered, and it is sent again.
 type Deliverer func(ctx context.Context, workspaceID, sessionID string, e Entry) error
 
 // Kind implements [delivery.Deliverer].
 func (Deliverer) Kind() string { return "func" }
 
-// PeerID implements [delivery.Deliverer]. It is empty, because the function needs no id of its own
-// for a send.
+// PeerID implements [delivery.Deliverer]. It returns "", because the function does not need its own id for a send.
 func (Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
 // Deliver implements [delivery.Deliverer].
@@ -158,8 +157,8 @@ func (d Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	return d(ctx, send.Entry.WorkspaceID, send.Entry.SessionID, send.Entry)
 }
 
-// Verifier finds out whether the last send of an entry arrived. It must change nothing at the
-// receiver. Its context ends after VerifyTimeout.
+// Verifier checks whether the last send of an entry arrived. It must not change anything at the receiver. Its context
+// expires after VerifyTimeout.
 type Verifier func(ctx context.Context, workspaceID, sessionID string, e Entry) Verdict
 
 // Kind implements [delivery.Verifier]. It returns "", which means that the function can verify the

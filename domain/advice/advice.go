@@ -1,5 +1,5 @@
-// Package advice formats a suggested fix for each front end: as flags in a shell, as the arguments of a call to
-// one of our servers, or as Go (SURE-7).
+// Package advice formats a suggested fix for each front end: as flags in a shell, as the arguments of a call to one of
+// tundish's servers, or as Go code (SURE-7).
 //
 // No guide shows this package, so any release may change it.
 package advice
@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
-// Language is the way in which somebody calls tundish.
+// Language is the interface through which tundish is called.
 type Language uint8
 
 // The languages. Call stands for MCP, JSON-RPC and Python, whose arguments have the same names.
@@ -38,8 +38,8 @@ func (c Caller) Choose(inGo, inShell, inCall string) string {
 	return [...]string{Go: inGo, Shell: inShell, Call: inCall}[c.Language]
 }
 
-// Reword adapts the remedy of a store, which does not know its caller and so writes for a shell. It changes err,
-// and returns it.
+// Reword adapts the remedy in an error from a store, which does not know its caller and therefore words it for a shell.
+// It modifies err and returns it.
 func (c Caller) Reword(err error, inShell, elsewhere string) error {
 	if refusal, ok := errors.AsType[*domain.Error](err); ok && c.Language != Shell && strings.Contains(refusal.Remedy, inShell) {
 		refusal.Remedy = strings.Replace(refusal.Remedy, inShell, elsewhere, 1)
@@ -55,7 +55,7 @@ func (c Caller) Option(flag string) string {
 	return c.Choose(goName(flag), "--"+flag, strings.ReplaceAll(flag, "-", "_"))
 }
 
-// Rules writes rules as the caller gives them.
+// Rules formats rules as the caller would specify them.
 func (c Caller) Rules(flags ...ruleflags.Flag) string {
 	if c.Language == Shell {
 		return c.Join(ruleflags.Words(flags)...)
@@ -71,8 +71,8 @@ func (c Caller) Rules(flags ...ruleflags.Flag) string {
 	return strings.Join(rules, ", ")
 }
 
-// Subscribe writes the call that binds a subscriber to a subscription and sets its rules, if any are given. An
-// empty subscriber becomes a placeholder.
+// Subscribe formats the call that adds a subscriber to a subscription and sets its rules, if any are given. An empty
+// subscriber becomes a placeholder.
 func (c Caller) Subscribe(name, subscriber string, rules ...ruleflags.Flag) string {
 	subscriber = cmp.Or(subscriber, "WHO")
 	if c.Language == Shell {
@@ -88,7 +88,7 @@ func (c Caller) Subscribe(name, subscriber string, rules ...ruleflags.Flag) stri
 	return fmt.Sprintf("subscribe, giving %q, the subscriber %q%s", name, subscriber, callRules)
 }
 
-// CheckRules is [inbox.Rules.Check]. If the rules only lack a companion, the remedy spells that out.
+// CheckRules is like [inbox.Rules.Check]. If the rules only lack a companion setting, the remedy names it.
 func (c Caller) CheckRules(rules inbox.Rules) error {
 	err := rules.Check()
 	if err == nil {

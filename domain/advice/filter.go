@@ -50,7 +50,7 @@ func NewStrayFieldError(filter, field string) error {
 		"%s reads the field %q, which items do not have", describeFilter(filter), domain.Shorten(field))
 }
 
-// NewAssignmentError returns the error for a worker's filter that has = in place of == (LIB-2.16).
+// NewAssignmentError returns the error for a worker's filter that uses = instead of == (LIB-2.16).
 func NewAssignmentError(filter string) error {
 	return domain.Invalidf("use == to compare", "%s has a single =, which is an assignment and always matches", describeFilter(filter))
 }

@@ -12,17 +12,17 @@ import (
 // maxRepeatedBytes is the longest expression that a remedy repeats.
 const maxRepeatedBytes = 300
 
-// JoinError refuses a subscribe that would change a rule unasked (CMD-2.13). It has the code Invalid.
+// JoinError rejects a subscribe call that would implicitly change a setting (CMD-2.13). It has code Invalid.
 type JoinError struct {
 	Caller           Caller
 	Name, Subscriber string
 	Join             ruleflags.Join
-	Recipe           []ruleflags.Flag // the flags that have yielded the filter and the template, if a recipe was used
+	Recipe           []ruleflags.Flag // the flags that produced the filter and template, if a recipe was used
 }
 
 func (e *JoinError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap returns the refusal, with the two calls that may have been meant.
+// Unwrap returns the underlying error, which suggests the two calls that may have been intended.
 func (e *JoinError) Unwrap() error {
 	stored, next := e.Join.Unasked()
 	keeping := e.Join.Keeping(e.Caller.Language == Go || e.Recipe != nil)
@@ -32,7 +32,7 @@ func (e *JoinError) Unwrap() error {
 	}
 }
 
-// ForWorker returns the refusal for a consumer, which cannot name these rules.
+// ForWorker returns the error for a consumer, which cannot specify these settings.
 func (e *JoinError) ForWorker() error {
 	leasing := append([]ruleflags.Flag{ruleflags.Queue(e.Join.Next.Queue)}, ruleflags.Leasing()...)
 	return &domain.Error{

@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// FreeName returns the name to suggest for a new subscription to a queue. That is the queue's own, or else the
+// FreeName returns the name to suggest for a new subscription to a queue. This is the queue's own name, or else the
 // placeholder NAME, because subscribing under a name that is taken would replace or move that subscription (SUB-6.2).
 func FreeName(queue string, taken []string) string {
 	name := inbox.FitName(queue, inbox.MaxNameBytes)
@@ -17,9 +17,9 @@ func FreeName(queue string, taken []string) string {
 	return name
 }
 
-// ExampleQueue returns the queue to suggest for an agent's first subscription, which gets the queue's name. That is
-// never the name of a subscription that leases, because the agent would join it and take its workers' jobs (SUB-6.2).
-// If none of the queues will do, the result is "ci", or else the placeholder QUEUE.
+// ExampleQueue returns the queue to suggest for an agent's first subscription, which gets the queue's name. It is never
+// the name of a subscription that leases, because the agent would join it and take its workers' jobs (SUB-6.2). If none
+// of the queues is suitable, the result is "ci", or else the placeholder QUEUE.
 func ExampleQueue(queues, leasing []string) string {
 	for _, queue := range slices.Concat(queues, []string{"ci"}) {
 		isValidName := inbox.CheckSubscription(queue) == nil
@@ -31,7 +31,8 @@ func ExampleQueue(queues, leasing []string) string {
 	return "QUEUE"
 }
 
-// PatternNote says that a queue's name is not expanded, if it looks like a pattern or a list. Otherwise it returns "".
+// PatternNote returns a note that queue names are not expanded, if the name looks like a pattern or a list. Otherwise
+// it returns "".
 func PatternNote(queue string) string {
 	if !strings.ContainsAny(queue, "*>,|") && !strings.HasSuffix(queue, "#") {
 		return ""

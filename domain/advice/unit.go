@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// CheckUnit refuses a positive duration below a millisecond. Its author has written a bare number, which Go takes as
-// nanoseconds (LIB-2.17).
+// CheckUnit rejects a positive duration below a millisecond. Such a value was written as a bare number, which Go
+// interprets as nanoseconds (LIB-2.17).
 func CheckUnit(field string, d time.Duration) error {
 	if d > 0 && d < time.Millisecond {
 		return newMissingUnitError(field, d)
@@ -16,8 +16,8 @@ func CheckUnit(field string, d time.Duration) error {
 	return nil
 }
 
-// CheckUnitOfAge is [CheckUnit] for the age at which data is deleted. A month in seconds is more than a millisecond in
-// nanoseconds, so below a second it accepts only whole milliseconds.
+// CheckUnitOfAge is like [CheckUnit], for the age at which data is deleted. A month in seconds is more than a
+// millisecond in nanoseconds, so below a second it accepts only whole milliseconds.
 func CheckUnitOfAge(field string, d time.Duration) error {
 	if d > 0 && d < time.Second && d%time.Millisecond != 0 {
 		return newMissingUnitError(field, d)

@@ -9,7 +9,7 @@ import (
 
 const secondsPerYear = 365 * 86400
 
-// Duration is a number of seconds that a caller has given.
+// Duration is a number of seconds specified by a caller.
 type Duration struct {
 	Flag    string // the caller's option, as the command line names it
 	Seconds int64
@@ -20,7 +20,7 @@ type Duration struct {
 // MayBeUnixTime reports whether the duration is so long that [Caller.CheckDuration] depends on the time.
 func (d Duration) MayBeUnixTime() bool { return d.Seconds > 30*secondsPerYear }
 
-// CheckDuration refuses a duration that was probably meant as a Unix time (IN-3.2).
+// CheckDuration rejects a duration that was probably meant as a Unix time (IN-3.2).
 func (c Caller) CheckDuration(d Duration, now int64) error {
 	if !(inbox.When{In: d.Seconds}).LooksLikeUnixTime(now) {
 		return nil

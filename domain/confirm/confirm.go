@@ -17,12 +17,12 @@ import (
 // Version identifies the progress of a job or a prompt. It is never empty, and can only be compared for equality.
 type Version string
 
-// ErrChanged reports that an action was refused, because its target no longer has the version that the user saw.
+// ErrChanged reports that an action was rejected because its target no longer has the version that the user saw.
 var ErrChanged error = &domain.Error{
 	Code: domain.Claimed, Text: "nothing was done, because the job or prompt has changed since it was shown", Remedy: "look at it again",
 }
 
-// Check returns [ErrChanged] unless the target's present version is the one that the user saw.
+// Check returns [ErrChanged] unless the target's current version is the one that the user saw.
 func (seen Version) Check(present Version) error {
 	if seen != present {
 		return ErrChanged
@@ -68,8 +68,9 @@ func OfJob(deliveries ...jobs.Delivery) Version {
 	return versionOf(parts...)
 }
 
-// OfJobToCancel is [OfJob] for a cancel, which ends the whole job and not one attempt. A job that runs again after a
-// failure counts as retrying, because one that retries without a delay is hardly ever between two attempts.
+// OfJobToCancel is like [OfJob], for a cancellation, which ends the whole job rather than one attempt. A job that runs
+// again after a failure counts as retrying, because one that retries without a delay is hardly ever between two
+// attempts.
 func OfJobToCancel(deliveries ...jobs.Delivery) Version {
 	deliveries = slices.Clone(deliveries)
 	for i, d := range deliveries {

@@ -1,6 +1,6 @@
-// Package forges has one row for each kind of forge, with its words and its commands. Hooks and rules take
-// these from here, so that they name no forge and link no HTTP. It also describes the servers that the
-// user has listed.
+// Package forges has one table row for each kind of Git server, or forge, with its terminology and commands. Hooks and
+// rules read these from here, so that they do not name a specific forge or link in HTTP support. The package also
+// describes the servers that the user has listed.
 //
 // No guide shows this package, so any release may change it.
 package forges
@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Kind names a forge in the configuration and in stored states. The zero value means GitHub, because the states that
-// earlier releases have stored name none.
+// Kind names a forge in the configuration and in stored states. The zero value means GitHub, because states stored by
+// earlier releases do not name a forge.
 type Kind string
 
 // The kinds.
@@ -22,32 +22,32 @@ const (
 	Gitea  Kind = "gitea"
 )
 
-// Forge is the row of one kind. In its commands, {server} stands for a server's name, {login} for that with
-// its port, and {address} for the address of its pages.
+// Forge is the table row for one kind. In its commands, {server} stands for a server's name, {login} for the name with
+// its port, and {address} for its web address.
 type Forge struct {
 	Kind  Kind
-	Names []string // the values of the key kind that mean it, the usual one first
+	Names []string // the values of the kind key that select it, usual one first
 	Title string
 
-	Pull      string // what it calls a pull request
-	PullShort string // the abbreviation of that
-	PullSign  string // what precedes the number of one
+	Pull      string // its term for a pull request
+	PullShort string // the abbreviation of that term
+	PullSign  string // the prefix of a pull request number
 
-	PullPath   string // what stands between a repository and that number in an address
-	ChecksPath string // what follows that address for the page of its checks; empty if there is none
-	CommitPath string // what stands between a repository and a commit
+	PullPath   string // the URL segment between a repository and a pull request number
+	ChecksPath string // the suffix of a pull request's URL for its checks page; empty if there is none
+	CommitPath string // the URL segment between a repository and a commit
 
-	ConflictStopsChecks bool // a pull request with a conflict starts no checks
+	ConflictStopsChecks bool // checks do not start for a pull request that has a conflict
 	HasSubgroups        bool // a repository's name can have more than two parts
 
-	APIPath      string // where a server has its API, unless it is one of Cloud
-	Tool         string // its program for the terminal
+	APIPath      string // the path of the API on a server that is not listed in Cloud
+	Tool         string // its command-line tool
 	LoginCommand string
 	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login by itself.
 	LogoutCommand string
-	// InitFlags are the flags with which tundish init makes sessions hear of a server.
+	// InitFlags are the flags with which tundish init subscribes sessions to a server's events.
 	InitFlags string
-	// WatchCommand follows the checks of the current branch. It is empty if Tool cannot.
+	// WatchCommand follows the checks of the current branch. It is empty if Tool has no such command.
 	WatchCommand string
 	// MergeCommand merges the pull request of {branch} in the repository {repo}, whose address is {url}. It
 	// is empty if Tool needs the pull request's number, which a sandboxed command could forge.
@@ -57,32 +57,32 @@ type Forge struct {
 	Logins LoginList
 }
 
-// LoginList says where init finds the servers that Tool knows, without contacting them.
+// LoginList describes where init finds the servers that Tool knows, without contacting them.
 type LoginList struct {
-	Arguments []string // make it print them as JSON, each with a url
-	// Otherwise they are the hosts in its config.yml. That is in the folder that FolderVariable names, or else
-	// in Folder among the user's configurations.
+	Arguments []string // arguments that make Tool print them as JSON, each with a url
+	// Otherwise they are the hosts in its config.yml. That file is in the directory named by FolderVariable, or else in
+	// Folder under the user's configuration directory.
 	Folder, FolderVariable string
 }
 
-// TokenSources says where a forge's token is found, if the configuration names no file (WATCH-3).
+// TokenSources describes where a forge's token is found, if the configuration names no file (WATCH-3).
 type TokenSources struct {
 	Variables []string
 	// ServerVariable names the server that Variables are for. If it is empty, they are for any server.
 	ServerVariable string
-	// Cloud lists the servers that the forge's maker runs, with a leading dot for all below a domain. They
-	// have CloudVariables in place of Variables, and their API on the host "api." before their name.
+	// Cloud lists the servers that the forge's vendor runs; a leading dot matches all subdomains. These servers use
+	// CloudVariables instead of Variables, and their API host is their name with the prefix "api." added.
 	Cloud, CloudVariables []string
 
 	// Query makes Tool print the token. OlderQuery is for the versions that lack it, and may be zero.
 	Query, OlderQuery TokenQuery
 	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has none.
 	AccountFlag  string
-	PathVariable string // may name the file of Tool
+	PathVariable string // may hold the path of Tool
 }
 
-// TokenQuery is a call of a forge's tool. {authority} stands for the host and the port of the API, and {login} for
-// each of [Server.LoginNames] in turn. The first group of Pattern finds the token in the output.
+// TokenQuery is an invocation of a forge's tool. {authority} stands for the host and the port of the API, and {login}
+// for each of [Server.LoginNames] in turn. The first group of Pattern captures the token in the output.
 type TokenQuery struct {
 	Arguments      []string
 	Input, Pattern string
@@ -138,7 +138,7 @@ func (k Kind) Forge() Forge {
 	return all[max(0, slices.IndexFunc(all, func(f Forge) bool { return f.Kind == k }))]
 }
 
-// Named returns the row for a value of the key kind.
+// Named returns the row for a value of the kind key.
 func Named(name string) (forge Forge, ok bool) {
 	for _, forge := range All() {
 		if slices.Contains(forge.Names, strings.ToLower(name)) {
@@ -159,8 +159,8 @@ func (f Forge) BareLoginCommand() string {
 	return command
 }
 
-// BeforeNewLogin returns the words that must precede the advice to log in again, or "". A tool that keeps
-// the old login beside the new one would go on giving the old token.
+// BeforeNewLogin returns the text that must precede the advice to log in again, or "". A tool that keeps the old login
+// alongside the new one would keep returning the old token.
 func (f Forge) BeforeNewLogin() string {
 	if f.LogoutCommand == "" {
 		return ""
@@ -168,7 +168,7 @@ func (f Forge) BeforeNewLogin() string {
 	return "remove the old login with " + f.LogoutCommand + ", and "
 }
 
-// UsualVariable returns the variable in which most users have their token.
+// UsualVariable returns the variable in which most users keep their token.
 func (f Forge) UsualVariable() string {
 	return slices.Concat(f.Token.CloudVariables, f.Token.Variables)[0]
 }
@@ -176,7 +176,7 @@ func (f Forge) UsualVariable() string {
 // Number returns the short name of a pull request, such as "#7".
 func (f Forge) Number(number int) string { return f.PullSign + strconv.Itoa(number) }
 
-// PullName returns words such as "pull request #7".
+// PullName returns a phrase such as "pull request #7".
 func (f Forge) PullName(number int) string { return f.Pull + " " + f.Number(number) }
 
 // CapitalPullName is like PullName, for the beginning of a sentence.

@@ -19,8 +19,8 @@ type saidError struct {
 func (e saidError) Error() string { return e.err.Error() }
 func (e saidError) Unwrap() error { return e.err }
 
-// WithWords adds to an error what a server or a tool has said. Only [TextForPerson] shows that. People paste it into
-// reports, so a word that is long enough for a token is hidden (WATCH-5.9).
+// WithWords attaches a message from a server or tool to an error. Only [TextForPerson] shows that message. People paste
+// it into reports, so any word long enough to be a token is redacted (WATCH-5.9).
 func WithWords(err error, speaker, words string) error {
 	const maxBytes = 400
 	words = regexp.MustCompile(`[\w-]{26,}`).ReplaceAllString(strings.Join(strings.Fields(words), " "), "***")
@@ -30,7 +30,7 @@ func WithWords(err error, speaker, words string) error {
 	return saidError{err, speaker, domain.Truncate(words, maxBytes)}
 }
 
-// TextForPerson returns the text of an error, followed by any words that [WithWords] has added.
+// TextForPerson returns the text of an error, followed by any message attached by [WithWords].
 func TextForPerson(err error) string {
 	if said, ok := errors.AsType[saidError](err); ok {
 		return fmt.Sprintf("%v (%s says: %q)", err, said.speaker, said.words)

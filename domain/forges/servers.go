@@ -13,14 +13,14 @@ import (
 // PublicGitHub is the only server that is watched without being listed.
 const PublicGitHub = "github.com"
 
-// Entry is what watch.hosts says about a server. The zero value is a GitHub server with the usual API.
+// Entry is a server's entry in watch.hosts. The zero value is a GitHub server with the usual API.
 type Entry struct {
 	Kind      Kind   `json:"kind,omitempty"`
 	API       string `json:"api,omitempty"`
 	TokenFile string `json:"token_file,omitempty"`
 }
 
-// Servers is the setting watch.hosts. Its keys are names in lower case.
+// Servers is the watch.hosts setting. Its keys are names in lower case.
 type Servers map[string]Entry
 
 // Watches reports whether the poller reads a server (WATCH-3).
@@ -32,7 +32,7 @@ func (listed Servers) Watches(name string) bool {
 // Names returns the names of the servers, sorted.
 func (listed Servers) Names() []string { return slices.Sorted(maps.Keys(listed)) }
 
-// Entry returns the entry for a server of the forge whose API is below an address.
+// Entry returns the entry for a server of the forge whose API is under the given address.
 func (f Forge) Entry(name, address string) Entry {
 	address = strings.TrimSuffix(strings.TrimRight(address, "/"), f.APIPath)
 	if strings.EqualFold(address, "https://"+name) {
@@ -41,8 +41,8 @@ func (f Forge) Entry(name, address string) Entry {
 	return Entry{Kind: f.Kind, API: address + f.APIPath}
 }
 
-// ParseServer parses the name of a server of the forge, which may have a scheme and a port, or the address of
-// its API. It refuses any other path, which is usually that of a repository.
+// ParseServer parses the name of a server of the forge, which may have a scheme and a port, or the address of its API.
+// It rejects any other path, which is usually a repository path.
 func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 	scheme, rest, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -57,7 +57,7 @@ func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 }
 
 // Approval returns the form in which the user's approval of the servers is stored (WATCH-3.7). An entry with only an
-// API has that as its value, as in the approvals that 0.3.0 has stored.
+// API has that as its value, as in the approvals stored by 0.3.0.
 func (listed Servers) Approval() map[string]string {
 	approval := map[string]string{}
 	for name, entry := range listed {
@@ -69,17 +69,17 @@ func (listed Servers) Approval() map[string]string {
 	return approval
 }
 
-// Server is a watched server, with all that is needed to reach it.
+// Server is a watched server, with everything needed to reach it.
 type Server struct {
 	Forge
 	Name      string
-	API       string // the base URL, without a slash at its end
+	API       string // the base URL, without a trailing slash
 	TokenFile string
-	// IsOnlyOfKind says that no other server of its kind is listed.
+	// IsOnlyOfKind indicates that no other server of its kind is listed.
 	IsOnlyOfKind bool
 }
 
-// Server returns the server with a name. One that is not listed is taken for a GitHub server.
+// Server returns the server with the given name. An unlisted server is assumed to be a GitHub server.
 func (listed Servers) Server(name string) Server {
 	entry := listed[name]
 	s := Server{Forge: entry.Kind.Forge(), Name: name, TokenFile: entry.TokenFile, IsOnlyOfKind: true}
@@ -100,8 +100,8 @@ func (s Server) isCloud() bool {
 	})
 }
 
-// Address returns the address of the server's pages, without a slash at its end. It has the port and the
-// folder of the API, if that is on the same host.
+// Address returns the server's web address, without a trailing slash. It includes the API's port and directory if the
+// API is on the same host.
 func (s Server) Address() string {
 	if base, isBelowPages := strings.CutSuffix(s.API, s.APIPath); isBelowPages && HostOf(base) == s.Name {
 		return base
@@ -109,8 +109,8 @@ func (s Server) Address() string {
 	return "https://" + s.Name
 }
 
-// Repository returns a repository's name on the server. The path of a remote over HTTP begins with the folder
-// in which the server is installed, and that of one over SSH does not.
+// Repository returns a repository's name on the server. The path of an HTTP remote begins with the directory in which
+// the server is installed, but the path of an SSH remote does not.
 func (s Server) Repository(path string) string {
 	_, folder, _ := strings.Cut(s.Address(), "://"+authorityOf(s.Address())+"/")
 	if name, isInFolder := strings.CutPrefix(path, folder+"/"); isInFolder && strings.Contains(name, "/") {
@@ -119,7 +119,7 @@ func (s Server) Repository(path string) string {
 	return path
 }
 
-// CanHave reports whether a path has the form of a repository on the server, unlike that of one of its pages.
+// CanHave reports whether a path has the form of a repository on the server, as opposed to one of its web pages.
 func (s Server) CanHave(path string) bool {
 	parts := strings.Split(s.Repository(path), "/")
 	isInSubgroup := s.HasSubgroups && len(parts) > 2 && !slices.Contains(parts, "-") // the pages are below that
@@ -134,7 +134,7 @@ func (s Server) CommitPage(repo, commit string) string {
 	return s.RepoPage(repo) + s.CommitPath + commit
 }
 
-// PullPage returns the address of a pull request's page. That is link, if it leads to this server.
+// PullPage returns the address of a pull request's page. It returns link if that points to this server.
 func (s Server) PullPage(repo string, number int, link string) string {
 	if strings.HasPrefix(link, s.Address()+"/") || strings.HasPrefix(link, "https://"+s.Name+"/") {
 		return link
@@ -153,8 +153,8 @@ func (s Server) FillFor(login, command string) string {
 	).Replace(command)
 }
 
-// LoginNames returns the names under which the forge's tool may have the server's login. With a port, that
-// depends on what the user has typed.
+// LoginNames returns the names under which the forge's tool may have the server's login. With a port, that depends on
+// what the user typed.
 func (s Server) LoginNames() []string {
 	hasChoice := strings.Contains(strings.Join(s.Token.Query.Arguments, " "), "{login}")
 	if withPort := authorityOf(s.Address()); hasChoice && withPort != s.Name {
@@ -163,7 +163,7 @@ func (s Server) LoginNames() []string {
 	return []string{s.Name}
 }
 
-// TokenVariables returns the variables whose token may go to the server. getenv reads the environment.
+// TokenVariables returns the variables whose token may be sent to the server. getenv reads the environment.
 func (s Server) TokenVariables(getenv func(string) string) []string {
 	if s.isCloud() {
 		return s.Token.CloudVariables
@@ -177,8 +177,8 @@ func (s Server) TokenVariables(getenv func(string) string) []string {
 	return nil
 }
 
-// IsValidServerName reports whether name has 1 to 253 bytes, consists of letters from a to z in either case,
-// digits, dots, hyphens and underscores, and does not begin with a hyphen. So it has no scheme, port or path,
+// IsValidServerName reports whether name has 1 to 253 bytes, consists of letters from a to z in either case, digits,
+// dots, hyphens and underscores, and does not begin with a hyphen. A valid name therefore has no scheme, port or path,
 // and needs no quotes in a command or a configuration.
 func IsValidServerName(name string) bool {
 	const maxBytes = 253
@@ -186,8 +186,8 @@ func IsValidServerName(name string) bool {
 	return name != "" && len(name) <= maxBytes && name[0] != '-' && hasOnlyUsualCharacters
 }
 
-// HowToWatch says how the user makes tundish watch a server that is not listed. Its kind is not known, because
-// no server is probed. program is how commands begin.
+// HowToWatch explains how to make tundish watch a server that is not listed. Its kind is not known, because no server
+// is probed. program is the prefix for suggested commands.
 func HowToWatch(program, name string) string {
 	if !IsValidServerName(name) { // it comes from a git remote
 		name = "HOST"

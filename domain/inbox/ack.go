@@ -9,15 +9,15 @@ import (
 
 // AckDecision is the result of an ack.
 type AckDecision struct {
-	Record      *Ack // to be stored; nil if the owner repeats the ack
+	Record      *Ack // to be stored; nil if the owner already acked the item
 	WasParked   bool
 	NeverPulled bool // the item has no lease, and is beyond the subscriber's position
-	NoteLost    bool // the owner repeated the ack with another note, which is not stored
+	NoteLost    bool // the owner acked again with a different note, which is not stored
 }
 
-// DecideAck decides whether a subscriber may ack an item (ACK-1). It accepts the first ack, and a
-// repetition by the same subscriber. It returns a [ClaimedError] if another subscriber has acked
-// the item or has a live lease on it. note must be empty or have passed CheckNote.
+// DecideAck decides whether a subscriber may ack an item (ACK-1). It accepts the first ack and any repeat by the same
+// subscriber. It returns a [ClaimedError] if another subscriber has acked the item or holds an active lease on it. The
+// note must be empty or have passed CheckNote.
 func DecideAck(f ClaimFacts, note string, now int64) (AckDecision, error) {
 	who := f.Bound.Binding.Subscriber
 	if f.Ack != nil {
@@ -36,11 +36,11 @@ func DecideAck(f ClaimFacts, note string, now int64) (AckDecision, error) {
 	}, nil
 }
 
-// MaxNoteBytes is the longest note of an ack (ACK-3).
+// MaxNoteBytes is the maximum length of an ack's note (ACK-3).
 const MaxNoteBytes = 4096
 
-// CheckNote returns an error unless note is 1 to 4096 bytes of UTF-8 without hidden
-// characters. It may have several lines (ACK-3).
+// CheckNote returns an error unless note is 1 to 4096 bytes of UTF-8 without hidden characters. The note may span
+// several lines (ACK-3).
 func CheckNote(note string) error {
 	switch {
 	case note == "":

@@ -1,10 +1,9 @@
 package inbox
 
-// Budget is the room that a [Planner] may fill.
+// Budget is the output space that a [Planner] may fill.
 //
-// A hook puts text of its own around a plan's output, such as the commands that ack the items. The size of that
-// overhead depends on the plan. So a plan that turns out too long is made again with a smaller
-// budget (HOOK-8.2).
+// A hook adds its own text around a plan's output, such as the commands that ack the items. The size of that overhead
+// depends on the plan, so a plan that turns out to be too long is recomputed with a smaller budget (HOOK-8.2).
 type Budget struct {
 	MaxBytes int
 	Only     string // the one subscription that may have output; empty for all
@@ -16,9 +15,9 @@ const minBudgetStep = 256
 // Covers reports whether a subscription may have output.
 func (b Budget) Covers(subscription string) bool { return b.Only == "" || b.Only == subscription }
 
-// Shrink returns the budget for the next plan, after the overhead has made plan too long by excess bytes. It first
-// gives up bytes, down to [MinMaxBytes], and then all subscriptions but the first that has items. ok is false if plan
-// is final, because it fits or nothing is left to give up.
+// Shrink returns the budget for the next plan, after the overhead made plan too long by excess bytes. It first reduces
+// the byte limit, down to [MinMaxBytes], and then drops every subscription except the first one that has items. ok is
+// false if plan is final, because it fits or cannot be reduced further.
 func (b Budget) Shrink(plan Plan, excess int) (smaller Budget, ok bool) {
 	if excess <= 0 {
 		return b, false

@@ -2,15 +2,15 @@ package inbox
 
 import "slices"
 
-// NewSubscription returns a subscription as it is after its creation or after a move to another
-// queue. newest is the newest id in its queue (SUB-3, SUB-4).
+// NewSubscription returns a subscription in its initial state, after it is created or moved to another queue. newest is
+// the newest id in its queue (SUB-3, SUB-4).
 func NewSubscription(name string, rules Rules, newest int64) Subscription {
 	return Subscription{Name: name, Rules: rules, Scan: startPosition(rules, newest)}
 }
 
-// NewBinding returns a new binding to sub. If sub has the rule [All], the binding's position
-// follows from Rules.Start. If it has the rule [One], the binding takes the subscription's shared
-// position, Scan. newest is the newest id in the queue (SUB-4, SUB-5).
+// NewBinding returns a new binding to sub. If sub uses [All], the binding's position is determined by Rules.Start. If
+// it uses [One], the binding takes the subscription's shared position, Scan. newest is the newest id in the queue
+// (SUB-4, SUB-5).
 func NewBinding(sub Subscription, subscriber string, newest int64) Binding {
 	b := Binding{Subscription: sub.Name, Subscriber: subscriber, Position: sub.Scan}
 	if sub.Rules.Share == All {
@@ -26,14 +26,14 @@ func startPosition(rules Rules, newest int64) int64 {
 	return 0
 }
 
-// Replacement is a subscription with its bindings after a change of its rules.
+// Replacement is a subscription with its bindings after its rules have changed.
 type Replacement struct {
 	Subscription Subscription
 	Bindings     []Binding
-	Moved        bool // to another queue: acks, leases and shown marks must be deleted too (SUB-3)
-	// Unlease reports that the subscription's open leases must be deleted, because its rule Share
-	// has changed from [One] to [All]. Each leased item must then get a [Shown] mark for the
-	// lease's owner, if that owner is still bound (SUB-2, PULL-5).
+	Moved        bool // moved to another queue; acks, leases and shown marks must also be deleted (SUB-3)
+	// Unlease reports that the subscription's open leases must be deleted, because its Share setting changed from [One]
+	// to [All]. Each leased item must then get a [Shown] mark for the lease's owner, if that owner is still subscribed
+	// (SUB-2, PULL-5).
 	Unlease bool
 }
 

@@ -7,17 +7,16 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ClaimedError says that another subscriber has acked the item or holds a live lease on
-// it, so that an ack, a nack or an extend is refused (ACK-1, ACK-3). Its code is
-// domain.Claimed.
+// ClaimedError indicates that another subscriber has acked the item or holds an active lease on it, so an ack, nack or
+// extend is rejected (ACK-1, ACK-3). Its code is domain.Claimed.
 type ClaimedError struct {
 	Item  int64
 	Owner string
-	At    int64 // Unix seconds of the owner's ack; not used with Until
-	Until int64 // Unix seconds at which the owner's live lease ends; 0 for an ack
+	At    int64 // Unix time of the owner's ack; unused if Until is set
+	Until int64 // Unix time at which the owner's lease expires; 0 for an ack
 }
 
-// Outcome returns the line that a command prints on standard output for the refusal (ACK-1).
+// Outcome returns the line that a command prints on stdout when it is rejected with this error (ACK-1).
 func (e *ClaimedError) Outcome() string {
 	if e.Until != 0 {
 		return "leased by " + e.Owner + " until " + strconv.FormatInt(e.Until, 10)
@@ -33,22 +32,22 @@ func claimedError(what string, e *ClaimedError) error {
 	return &domain.Error{Code: domain.Claimed, Text: "the " + what + " was refused", Err: e, Remedy: "leave the item to its owner"}
 }
 
-// ClaimFacts has the facts for a decision about an ack or a lease: the caller's binding, and the
-// item's ack and lease in that subscription.
+// ClaimFacts holds the facts needed to decide on an ack or a lease: the caller's binding, and the item's ack and lease
+// in that subscription.
 type ClaimFacts struct {
 	Bound BoundSubscription
 	Item  int64
 	Ack   *Ack   // nil if nobody has acked
 	Lease *Lease // nil if there is none
-	// Attempt is the number of the attempt in which the caller received the item. A nack or an
-	// extension is refused if the lease belongs to another attempt, which tells apart workers that
-	// share a subscriber name. 0 accepts any attempt (RPC-8).
+	// Attempt is the number of the attempt in which the caller received the item. A nack or an extension is rejected if
+	// the lease belongs to another attempt, which distinguishes workers that share a subscriber name. 0 accepts any
+	// attempt (RPC-8).
 	Attempt int64
 }
 
-// DecideNack returns the lease that remains when the subscriber gives an item back. It
-// has no owner and ends at once, or after a delay in seconds. The attempt still counts.
-// After the last attempt, the item is parked at once, without the delay (ACK-3).
+// DecideNack returns the lease that remains when the subscriber releases an item. It has no owner and expires
+// immediately or after a delay in seconds. The attempt still counts. After the last attempt, the item is parked
+// immediately, without the delay (ACK-3).
 func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
 	l, err := f.ownLease("nack", now)
 	if err != nil {
@@ -62,9 +61,9 @@ func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
 	return l, nil
 }
 
-// DecideExtend returns the subscriber's lease, changed to end length seconds after now. The number
-// of attempts stays the same (ACK-3). Granted is reset to now as well, so it no longer matters if
-// the clock was wrong when the lease was first granted (STO-7).
+// DecideExtend returns the subscriber's lease, changed to expire length seconds after now. The number of attempts stays
+// the same (ACK-3). Granted is reset to now as well, so it no longer matters if the clock was wrong when the lease was
+// first granted (STO-7).
 func DecideExtend(f ClaimFacts, length, now int64) (Lease, error) {
 	l, err := f.ownLease("extension", now)
 	if err != nil {
@@ -102,9 +101,9 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	return *l, nil
 }
 
-// DecideUnpark returns the lease that puts a parked item back into circulation. The new lease has
-// already ended and counts no attempts, so the next pull can deliver the item (ACK-3). lease is the
-// item's current lease, or nil if it has none.
+// DecideUnpark returns the lease that puts a parked item back into circulation. The new lease is already expired and
+// has an attempt count of zero, so the next pull can deliver the item (ACK-3). lease is the item's current lease, or
+// nil if it has none.
 func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease, error) {
 	switch {
 	case sub.Rules.Share != One:

@@ -1,31 +1,31 @@
-// Package inbox has the rules of the inbox: which subscriber gets which item and when, what an ack
-// or a lease does, what retention removes, and what a pull prints.
+// Package inbox implements the rules of the inbox: which subscriber receives which item and when, what an ack or a
+// lease does, what retention removes, and what a pull prints.
 //
 // All functions are pure: none reads a clock, a file or a database. The current time and new ids
 // are arguments, and times are whole Unix seconds. The examples use the rules without any store.
 //
-// Comments name the settings of a subscription as the command line does. For example, "under share
-// one" means that Rules.Share is [One], and "under select latest" that Rules.Select is [Latest].
+// These comments refer to subscription settings by their command-line names. For example, "under share one" means that
+// Rules.Share is [One], and "under select latest" means that Rules.Select is [Latest].
 //
-// # What is stored
+// # Stored types
 //
-// An [Item] is a message in a queue, and a [Scheduled] message is one that will become an item. A [Subscription]
-// reads one queue by its [Rules], and a [Binding] connects a subscriber to it. An [Ack] says who has handled an item,
-// and a [Lease] who is working on it. A [Dedupe] record recognizes a repeated publish, and a [State] is what a
-// publisher remembers. The author of a store needs little more than these types.
+// An [Item] is a message in a queue, and a [Scheduled] message is one that will become an item. A [Subscription] reads
+// one queue according to its [Rules], and a [Binding] connects a subscriber to it. An [Ack] records who handled an
+// item, and a [Lease] records who is working on it. A [Dedupe] record recognizes a repeated publish, and a [State]
+// holds what a publisher remembers between runs. A store implementation needs little more than these types.
 //
-// # The rules of a queue
+// # Queue rules
 //
 //   - To subscribe: [DefaultRules], [NewSubscription] and [NewBinding]; later [Replace] and [Seek].
-//   - To pull: a [Planner] turns a [Window] of items into a [Plan], which says what to print and to store.
-//   - To lease an item: [Grant]. [Lease.Live], [Lease.Retryable] and [Lease.IsParked] say what has become of it.
+//   - To pull: a [Planner] turns a [Window] of items into a [Plan], which describes what to print and store.
+//   - To lease an item: [Grant]. [Lease.Live], [Lease.Retryable] and [Lease.IsParked] report the state of the lease.
 //   - To end or change a lease: [DecideAck], [DecideNack], [DecideExtend] and [DecideUnpark].
-//   - For retention: [Retention] has the limits, and [Hold] says how far the readers let them apply. [Losses],
-//     [Drop] and [Advance] account for items that are removed unread.
+//   - For retention: [Retention] holds the limits, and [Hold] determines how far they can be applied, given the
+//     readers' positions. [Losses], [Drop] and [Advance] account for items that are removed unread.
 //   - For times: [When], [DueAt] and [Item.Expired].
 //   - To validate input: [CheckQueue], [CheckKey] and similar functions, and [Rules.Check].
 //
-// # What you can skip
+// # Other names
 //
 // The other names exist for tundish's own programs. A release may change those that no example shows, and a
 // service has no use for them:
@@ -36,6 +36,6 @@
 //
 // # Rule codes
 //
-// A code such as PULL-9 in a comment names a group of rules in the repository's docs/rules.md. They
-// specify the behavior in detail, and each has a test. You need not read them to use the package.
+// A code such as PULL-9 in a comment names a group of rules in the repository's docs/rules.md. The rules specify the
+// behavior in detail, and each has a test. You need not read them to use the package.
 package inbox

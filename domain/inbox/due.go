@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by
-// due time, then by the number of the last pull that delivered, then by name (PULL-10).
+// DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by due time, then by the
+// number of the last pull that delivered items, then by name (PULL-10).
 //
-// If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is
-// assumed. Its binding is then due only once the stored due time has come.
+// If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is assumed. Its binding is
+// then due only once the stored due time has passed.
 func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 	due := make([]BoundSubscription, 0, len(bound))
 	for _, b := range bound {

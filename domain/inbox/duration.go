@@ -9,12 +9,11 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// MaxDuration is the longest duration in a rule or in the configuration, in seconds:
-// 36,500 days (OBJ-6).
+// MaxDuration is the maximum duration in a setting or in the configuration, in seconds: 36,500 days (OBJ-6).
 const MaxDuration = 36500 * 86400
 
-// ParseDuration parses a positive integer with one of the units s, m, h and d, or
-// without one for seconds. It returns seconds (OBJ-6).
+// ParseDuration parses a positive integer followed by one of the units s, m, h or d, or by no unit for seconds. It
+// returns seconds (OBJ-6).
 func ParseDuration(text string) (int64, error) {
 	const remedy = "use a positive integer with s, m, h or d, such as 90s or 7d, up to 36500d"
 	digits, factor := text, int64(1)
@@ -62,8 +61,7 @@ func singleUnitAdvice(text string) string {
 	}
 }
 
-// ParseTimeout reads a duration as ParseDuration does, and also one in milliseconds
-// (PULL-11, OUT-16).
+// ParseTimeout is like ParseDuration, but also accepts milliseconds (PULL-11, OUT-16).
 func ParseTimeout(text string) (time.Duration, error) {
 	if digits, ok := strings.CutSuffix(text, "ms"); ok {
 		if length, ok := ParseMilliseconds(digits); ok && length > 0 {
@@ -76,8 +74,8 @@ func ParseTimeout(text string) (time.Duration, error) {
 	return 0, domain.Invalidf(remedy+singleUnitAdvice(text), "%q is not a duration up to 36500d", domain.Shorten(text))
 }
 
-// ParseMilliseconds parses a number of milliseconds that consists of digits only, and reports
-// whether text is valid. A number above [MaxDuration] is reduced to that (OBJ-6).
+// ParseMilliseconds parses a number of milliseconds written as digits only, and reports whether text is valid. A number
+// above [MaxDuration] is capped at that value (OBJ-6).
 func ParseMilliseconds(text string) (time.Duration, bool) {
 	if text == "" || strings.Trim(text, "0123456789") != "" {
 		return 0, false

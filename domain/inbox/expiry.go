@@ -2,15 +2,14 @@ package inbox
 
 import "github.com/tundish-go/tundish/domain"
 
-// Expired reports whether the item has expired at now, so that nobody gets it any more
-// (TIME-6).
+// Expired reports whether the item has expired at now, and is therefore no longer delivered (TIME-6).
 func (i Item) Expired(now int64) bool { return expired(i.ExpiresAt, now) }
 
 func expired(expiresAt, now int64) bool { return expiresAt != 0 && expiresAt <= now }
 
-// CheckExpiry returns an error if a message would expire before anyone could read it. That is so if
-// expiresAt is not after now, or not after release, the time for which the message is scheduled
-// (TIME-6). Times are Unix seconds. An expiresAt of 0 means never.
+// CheckExpiry returns an error if a message would expire before anyone could read it. This is the case if expiresAt is
+// not after now, or not after release, the time for which the message is scheduled (TIME-6). Times are Unix seconds. An
+// expiresAt of 0 means never.
 func CheckExpiry(expiresAt, release, now int64) error {
 	switch {
 	case expired(expiresAt, now):
@@ -22,9 +21,9 @@ func CheckExpiry(expiresAt, release, now int64) error {
 	return nil
 }
 
-// Unleased returns the expired items that retention may remove at now. It leaves out each item that
-// a subscriber still has a live lease on, because that subscriber can still ack it (TIME-8). items
-// lists the ids of expired items in ascending order, and leases are the leases on them.
+// Unleased returns the expired items that retention may remove at now. It excludes any item on which a subscriber still
+// holds an active lease, because that subscriber can still ack it (TIME-8). items lists the ids of expired items in
+// ascending order, and leases are the leases on them.
 func Unleased(items []int64, leases []Lease, now int64) []int64 {
 	held := make(map[int64]bool, len(leases))
 	for _, l := range leases {

@@ -8,9 +8,9 @@ import (
 )
 
 // Failure records why one attempt to process an item did not succeed (ACK-4). The failures of an item in a subscription
-// are its [History], which is deleted with either of them.
+// are its [History], which is deleted with the item or the subscription.
 //
-// A history is divided into rounds. A round ends when the job starts afresh, as an unparked dead letter does.
+// A history is divided into rounds. A round ends when the job starts over, for example when a dead letter is unparked.
 type Failure struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"-"`
@@ -19,25 +19,25 @@ type Failure struct {
 	Error        string `json:"error"` // empty after a nack without a reason
 
 	Kind  FailureKind `json:"-"`
-	Owner string      `json:"-"` // the subscriber that held the lease; empty if that is unknown
+	Owner string      `json:"-"` // the subscriber that held the lease; empty if unknown
 
 	// The store sets these fields: see [AppendFailure].
-	Number     int64 `json:"-"` // its place in the history, from 1
-	Round      int64 `json:"-"` // from 1; only rounds with a failure are counted
-	RoundEnded bool  `json:"-"` // the job has started afresh since
+	Number     int64 `json:"-"` // position in the history, starting at 1
+	Round      int64 `json:"-"` // starts at 1; only rounds with a failure are counted
+	RoundEnded bool  `json:"-"` // the job has since started over
 }
 
-// FailureKind says how an attempt ended.
+// FailureKind describes how an attempt ended.
 type FailureKind string
 
 // The values of FailureKind.
 const (
-	FailedWithError FailureKind = "error"     // a nack, or an error of the handler
-	Postponed       FailureKind = "postponed" // the handler asked to get the item again later
-	LeaseLost       FailureKind = "lost"      // the lease ran out without a result
+	FailedWithError FailureKind = "error"     // a nack, or an error from the handler
+	Postponed       FailureKind = "postponed" // the handler asked for redelivery later
+	LeaseLost       FailureKind = "lost"      // the lease expired without a result
 )
 
-// Word returns the kind as screens show it.
+// Word returns the kind as it is displayed to users.
 func (k FailureKind) Word() string {
 	switch k {
 	case FailedWithError:
@@ -48,20 +48,19 @@ func (k FailureKind) Word() string {
 	return string(k)
 }
 
-// LostLeaseText is the Error of a failure of the kind [LeaseLost].
+// LostLeaseText is the Error of a [LeaseLost] failure.
 const LostLeaseText = "the lease ended without a result"
 
-// NoReasonText is the last error of a dead job whose last attempt was given back without a reason.
+// NoReasonText is the last error of a dead job whose last attempt was nacked without a reason.
 const NoReasonText = "it was given back without a reason"
 
-// RecentFailures is how many of its latest failures a history keeps.
+// RecentFailures is the number of recent failures that a history keeps.
 const RecentFailures = 4
 
 const maxFailureBytes = 1024
 
-// Failure returns the record of why the lease's attempt failed. The reason is sanitized, has its
-// passwords masked, and is cut to 1 KiB. It is never rejected, because a nack must succeed whatever
-// its error text is.
+// Failure returns the record of why the lease's attempt failed. The reason is sanitized, has its passwords masked, and
+// is truncated to 1 KiB. It is never rejected, because a nack must succeed regardless of its error text.
 func (l Lease) Failure(reason string, now int64) Failure {
 	const cut = "…"
 	reason = strings.TrimSpace(Strip(strings.ToValidUTF8(reason, "\uFFFD")))
@@ -75,11 +74,13 @@ func (l Lease) Failure(reason string, now int64) Failure {
 	}
 }
 
-// AppendFailure returns a history with f added. history has the failures of f's item in its subscription, by number,
-// and is not modified. PostgreSQL's function tundish_add_failure repeats this rule (ACK-4.3).
+// AppendFailure returns a history with f added. The history argument holds the failures of f's item in its
+// subscription, sorted by number, and is not modified. The PostgreSQL function tundish_add_failure duplicates this rule
+// (ACK-4.3).
 //
-// f gets the next number, and the current round. The result keeps the first failure, the first one of the current round,
-// and the last [RecentFailures]. Consecutive postponements share one record, which has the time of the first of them.
+// f is assigned the next number and the current round. The result keeps the first failure, the first one of the current
+// round, and the last [RecentFailures]. Consecutive postponements share one record, which has the time of the first of
+// them.
 func AppendFailure(history []Failure, f Failure) []Failure {
 	f.Number, f.Round, f.RoundEnded = 1, 1, false
 	if len(history) == 0 {
@@ -107,11 +108,10 @@ func AppendFailure(history []Failure, f Failure) []Failure {
 	return append(kept, f)
 }
 
-// IsLost reports whether the lease has run out by now, while its owner had neither acked the item nor given it back.
+// IsLost reports whether the lease has expired at now without its owner acking or releasing the item.
 func (l Lease) IsLost(now int64) bool { return l.Owner != "" && !l.Parked && !l.Live(now) }
 
-// MayHaveFailed reports whether the item may have been given back before, so that its current round
-// may have a [Failure].
+// MayHaveFailed reports whether the item may have been released before, so that its current round may have a [Failure].
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
 // Continues reports whether the stored lease l is still the lease that a worker was granted,

@@ -2,20 +2,19 @@ package inbox
 
 import "slices"
 
-// LimitsPrefix begins the name of the state that stores a queue's [HeldLimits]. The queue's name
-// follows it.
+// LimitsPrefix is the name prefix of the state that stores a queue's [HeldLimits]. The queue's name follows it.
 const LimitsPrefix = "retention/"
 
-// HeldLimit is a remembered limit: a retention limit that keeps more items than the default does.
-// It is stored in the database, so that publishers with another configuration respect it too. Owner
-// identifies the configuration that set the limit (RET-5).
+// HeldLimit is a remembered limit: a retention limit that keeps more items than the default. It is stored in the
+// database, so that publishers with a different configuration respect it too. Owner identifies the configuration that
+// set the limit (RET-5).
 type HeldLimit struct {
 	Owner    string `json:"owner"`
 	MaxItems int64  `json:"max_items"` // 0 means no limit
 	MaxAge   int64  `json:"max_age"`   // seconds; 0 means no limit
 }
 
-// HeldLimits are the remembered limits of one queue, one for each owner, the oldest first.
+// HeldLimits are the remembered limits of one queue, one per owner, oldest first.
 type HeldLimits []HeldLimit
 
 // maxEqualLimits is how many owners of the same limit are remembered. Without a bound the list
@@ -55,9 +54,9 @@ func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	return append(h, limit)
 }
 
-// Over returns the remembered limits that take precedence over own, the publisher's configured
-// limits. Normally it returns all of h. It returns none if own.MaxItems is below the default,
-// because the user has chosen such a limit on purpose, and it applies as written.
+// Over returns the remembered limits that take precedence over own, the publisher's configured limits. Normally it
+// returns all of h. It returns none if own.MaxItems is below the default, because the user chose such a limit
+// deliberately, so it applies as written.
 func (h HeldLimits) Over(own Retention) HeldLimits {
 	if own.MaxItems < DefaultRetention().MaxItems {
 		return nil

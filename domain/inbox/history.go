@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// History has the failures of one item, by subscription and then from the oldest to the newest (ACK-4).
+// History holds the failures of one item, sorted by subscription and then from oldest to newest (ACK-4).
 type History []Failure
 
 // In returns the failures in one subscription.
@@ -15,18 +15,20 @@ func (h History) In(subscription string) History {
 	return slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.Subscription != subscription })
 }
 
-// CurrentRound returns the failures since the job last started afresh.
+// CurrentRound returns the failures since the job last started over.
 func (h History) CurrentRound() History {
 	return slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.RoundEnded })
 }
 
-// OfAttempt returns the failure that ended the lease's attempt. A postponement ends none, because it uses none.
+// OfAttempt returns the failure that ended the lease's attempt. A postponement never ends an attempt, because it does
+// not use one.
 func (h History) OfAttempt(l Lease) (_ Failure, found bool) {
 	return h.latest(l, func(f Failure) bool { return f.Attempt == l.Attempts && f.Kind != Postponed })
 }
 
-// LastError returns the last error of the lease's job in its current round. For a dead job, that is the cause of its
-// death, and never the error of an earlier attempt, unless the job died before lost leases were recorded (ACK-4.6).
+// LastError returns the last error of the lease's job in its current round. For a dead job, this is the error that
+// caused it to be parked, never the error of an earlier attempt, unless the job was parked before lost leases were
+// recorded (ACK-4.6).
 func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
 	if cause, isRecorded := h.OfAttempt(l); isDead && isRecorded {
 		cause.Error = cmp.Or(cause.Error, NoReasonText)
@@ -35,7 +37,7 @@ func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
 	return h.latest(l, func(f Failure) bool { return f.Kind == FailedWithError && f.Error != "" })
 }
 
-// Postponement returns the postponement that has released the lease, if one has.
+// Postponement returns the postponement that released the lease, if any.
 func (h History) Postponement(l Lease) (_ Failure, found bool) {
 	last, _ := h.latest(l, func(Failure) bool { return true })
 	return last, last.Kind == Postponed && l.Owner == "" && last.Attempt == l.Attempts+1
@@ -51,8 +53,8 @@ func (h History) latest(l Lease, matches func(Failure) bool) (_ Failure, found b
 	return Failure{}, false
 }
 
-// UnrecordedLoss returns the failure to add if the lease is lost at now, and the history does not say so yet. An attempt
-// is recorded once, so the error of a handler whose program has died takes precedence (ACK-4.5).
+// UnrecordedLoss returns the failure to add if the lease is lost at now and the history does not record that yet. An
+// attempt is recorded only once, so the error of a handler whose program died takes precedence (ACK-4.5).
 func (h History) UnrecordedLoss(l Lease, now int64) (_ Failure, found bool) {
 	if _, isRecorded := h.OfAttempt(l); isRecorded || !l.IsLost(now) {
 		return Failure{}, false
@@ -62,8 +64,8 @@ func (h History) UnrecordedLoss(l Lease, now int64) (_ Failure, found bool) {
 	return loss, true
 }
 
-// WithLoss returns the history as it will be once the loss of the lease is stored, if there is one. A lease runs out
-// without any write, so readers must not wait for that.
+// WithLoss returns the history as it will be once the loss of the lease is stored, if there is one. A lease expires
+// without any write, so readers must not wait for the loss to be stored.
 func (h History) WithLoss(l Lease, now int64) History {
 	loss, found := h.UnrecordedLoss(l, now)
 	if !found {
@@ -75,7 +77,7 @@ func (h History) WithLoss(l Lease, now int64) History {
 	return all
 }
 
-// HistoryEntry is a [Failure] with all that the JSON of a [History] says about it.
+// HistoryEntry is a [Failure] with all the fields that appear in the JSON form of a [History].
 type HistoryEntry struct {
 	Subscription string      `json:"subscription"`
 	Number       int64       `json:"number"`

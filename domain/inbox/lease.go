@@ -4,21 +4,21 @@ package inbox
 // further in the future than this allows is taken to come from a wrong clock (STO-7).
 const clockSlack = 60
 
-// LeaseExpiry says which leases have ended, as two limits that a store can use in a query. A lease
-// has ended if its Until has come. It also counts as ended if its Granted is too far in the future,
-// which means that the clock was wrong when it was granted (STO-7).
+// LeaseExpiry defines which leases have expired, as two bounds that a store can use in a query. A lease has expired if
+// its Until has been reached. It also counts as expired if its Granted is too far in the future, which means that the
+// clock was wrong when it was granted (STO-7).
 type LeaseExpiry struct {
-	UntilAtMost  int64 // ended if Until ≤ this
-	GrantedAfter int64 // ended if Granted > this
+	UntilAtMost  int64 // expired if Until ≤ this
+	GrantedAfter int64 // expired if Granted > this
 }
 
-// LeaseExpiryAt returns the limits that select the leases that have ended by now. A lease whose
-// Until equals now has ended (PULL-6).
+// LeaseExpiryAt returns the bounds that select the leases that have expired at now. A lease whose Until equals now has
+// expired (PULL-6).
 func LeaseExpiryAt(now int64) LeaseExpiry {
 	return LeaseExpiry{UntilAtMost: now, GrantedAfter: now + clockSlack}
 }
 
-// Ended reports whether a lease has ended.
+// Ended reports whether a lease has expired.
 func (e LeaseExpiry) Ended(l Lease) bool {
 	return l.Until <= e.UntilAtMost || l.Granted > e.GrantedAfter
 }
@@ -32,8 +32,8 @@ func (l Lease) Live(now int64) bool {
 // lease is live but has no owner (ACK-3).
 func (l Lease) Held(now int64) bool { return l.Owner != "" && l.Live(now) }
 
-// HeldBy returns the items with ids up to through that a subscriber has leased at now. leases must
-// be ascending by item (ACK-3).
+// HeldBy returns the items with ids up to through that a subscriber has leased at now. leases must be sorted by item
+// (ACK-3).
 func HeldBy(leases []Lease, subscriber string, through, now int64) []int64 {
 	var items []int64
 	for _, l := range leases {
@@ -53,15 +53,15 @@ func Grant(rules Rules, subscription, owner string, item, attempts, now int64) L
 	}
 }
 
-// Due reports whether a binding with the due time nextAt and the interval every is due at now
-// (PULL-10). A due time that is more than the interval and a minute away was stored with a wrong
-// clock, so the binding is due then too (STO-7).
+// Due reports whether a binding with the due time nextAt and the interval every is due at now (PULL-10). A due time
+// more than the interval plus one minute in the future was stored with an incorrect clock, so the binding also counts
+// as due in that case (STO-7).
 func Due(nextAt, every, now int64) bool {
 	return nextAt <= now || nextAt > now+every+clockSlack
 }
 
-// Retryable reports whether a pull at now can lease the item again: the lease has
-// ended, the item is not parked, and attempts are left (PULL-1, PULL-6).
+// Retryable reports whether a pull at now can lease the item again: the lease has expired, the item is not parked, and
+// attempts remain (PULL-1, PULL-6).
 func (l Lease) Retryable(rules Rules, now int64) bool {
 	return !l.Parked && LeaseExpiryAt(now).Ended(l) && l.Attempts < rules.MaxAttempts
 }

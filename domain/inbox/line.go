@@ -8,20 +8,22 @@ package inbox
 //
 // The triggers of both SQL stores repeat [NextInLine], and PostgreSQL's tundish_take_turn repeats [LineGate].
 
-// NoEnd is the Until of a job that waits: the last second of the year 9999. It is stored, so it cannot change.
+// NoEnd is the Until of a waiting job: the last second of the year 9999. The value is stored in databases, so it must
+// not change.
 const NoEnd = 253402300799
 
-// LineStep is about the most jobs that one transaction puts into lines or takes out of them, so that it holds the
-// write lock only briefly.
+// LineStep is the approximate maximum number of jobs that one transaction adds to or removes from lines, so that it
+// holds the write lock only briefly.
 const LineStep = 1000
 
-// WaitingLease returns the lease of a job whose key another job holds. It never ends, so no pull delivers the job.
+// WaitingLease returns the lease of a job whose key is held by another job. It never expires, so no pull delivers the
+// job.
 func WaitingLease(subscription string, item int64) Lease {
 	return Lease{Subscription: subscription, Item: item, Until: NoEnd}
 }
 
-// FreedLease returns the lease of a job that waits no longer, and has been due since a Unix second. The lease ends
-// before it is granted, which tells it from that of a retry.
+// FreedLease returns the lease of a job that is no longer waiting and has been due since the given Unix time. The lease
+// expires before it is granted, which distinguishes it from a retry's lease.
 func FreedLease(subscription string, item, since int64) Lease {
 	since = max(since, 1)
 	return Lease{Subscription: subscription, Item: item, Granted: since, Until: since - 1}
@@ -30,19 +32,19 @@ func FreedLease(subscription string, item, since int64) Lease {
 // IsWaiting reports whether a lease comes from [WaitingLease].
 func IsWaiting(l Lease) bool { return l.Until == NoEnd }
 
-// HasBegun reports whether a lease's job has ever been given out. That is so unless the lease comes from [WaitingLease]
-// or [FreedLease].
+// HasBegun reports whether a lease's job has ever been delivered. This is true unless the lease comes from
+// [WaitingLease] or [FreedLease].
 func HasBegun(l Lease) bool {
 	return !IsWaiting(l) && l != FreedLease(l.Subscription, l.Item, l.Granted)
 }
 
-// NotWaiting returns limits by which a query for ended leases selects all that do not wait.
+// NotWaiting returns bounds that make a query for expired leases select every lease that is not waiting.
 func NotWaiting() *LeaseExpiry {
 	return &LeaseExpiry{UntilAtMost: NoEnd - 1, GrantedAfter: NoEnd}
 }
 
-// FirstInLine returns the job behind which the others of a line wait: its lowest holder, or else its lowest job. The
-// line must be ascending and not empty.
+// FirstInLine returns the job that the other jobs in a line are waiting for: its lowest holder, or else its lowest job.
+// The line must be sorted and non-empty.
 func FirstInLine(line []Lease) Lease {
 	for _, l := range line {
 		if !IsWaiting(l) {
@@ -53,7 +55,8 @@ func FirstInLine(line []Lease) Lease {
 }
 
 // NextInLine returns the new lease of the job that is freed when another leaves its line. rest is the remaining line,
-// ascending. The job counts as due since its predecessor began, so busy keys take turns and no store needs a clock.
+// in ascending order. The job counts as due since its predecessor began, so busy keys take turns and no store needs a
+// clock.
 func NextInLine(left Lease, rest []Lease) (freed Lease, ok bool) {
 	if len(rest) == 0 || !IsWaiting(FirstInLine(rest)) {
 		return freed, false
@@ -61,18 +64,18 @@ func NextInLine(left Lease, rest []Lease) (freed Lease, ok bool) {
 	return FreedLease(left.Subscription, rest[0].Item, left.Granted), true
 }
 
-// KeyedItem is an item with what is stored about its key.
+// KeyedItem is an item together with the stored facts about its key.
 type KeyedItem struct {
 	Item   int64
 	Key    *string // nil for none
 	Holder int64   // the [FirstInLine] job in the key's line; 0 if the key has no line
 }
 
-// LineGate decides which of the jobs that one transaction reaches must wait. The zero value is ready for use.
+// LineGate decides which of the jobs that one transaction reaches must wait. The zero value is ready to use.
 type LineGate struct{ seen map[string]bool }
 
 // MustWait reports whether a job's key is held by a stored job, or by one from an earlier call. Pass the jobs in
-// ascending order, without those that the subscription skips.
+// ascending order, omitting those that the subscription skips.
 func (g *LineGate) MustWait(job KeyedItem) bool {
 	if job.Key == nil {
 		return false
@@ -87,8 +90,9 @@ func (g *LineGate) MustWait(job KeyedItem) bool {
 	return false
 }
 
-// JoinLines returns the leases that change when jobs join their lines because the rule begins. The jobs are ascending,
-// and leases has the lease of each by its item. Only those that have not begun can be made to wait (KEY-3.1).
+// JoinLines returns the leases that change when jobs join their lines because order by key is turned on. The jobs must
+// be in ascending order, and leases maps each item to its lease. Only jobs that have not started can be made to wait
+// (KEY-3.1).
 func JoinLines(jobs []KeyedItem, leases map[int64]Lease) (changed []Lease) {
 	var gate LineGate
 	for _, job := range jobs {

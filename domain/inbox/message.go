@@ -15,7 +15,7 @@ import (
 // mailboxPrefix begins the name of each mailbox.
 const mailboxPrefix = "mail:"
 
-// Bounds of messages in bytes (MSG-1, MSG-2).
+// Message size limits, in bytes (MSG-1, MSG-2).
 const (
 	MaxMailboxOwnerBytes = MaxNameBytes - len(mailboxPrefix)
 	MaxMessageBytes      = 100 << 10
@@ -43,7 +43,7 @@ func Mailbox(name string) (string, error) {
 	return mailboxPrefix + name, nil
 }
 
-// MailboxOwner returns the agent whose mailbox the queue is, or "" for other queues.
+// MailboxOwner returns the agent that owns the mailbox queue, or "" if the queue is not a mailbox.
 func MailboxOwner(queue string) string {
 	name, found := strings.CutPrefix(queue, mailboxPrefix)
 	if !found { // a pull calls this for each item, so avoid allocating an error
@@ -55,7 +55,7 @@ func MailboxOwner(queue string) string {
 	return name
 }
 
-// OwnMailbox reports whether b binds an agent to its own mailbox.
+// OwnMailbox reports whether b subscribes an agent to its own mailbox.
 func (b BoundSubscription) OwnMailbox() bool {
 	return MailboxOwner(b.Subscription.Name) == b.Binding.Subscriber && b.Subscription.Rules.Queue == b.Subscription.Name
 }
@@ -72,28 +72,26 @@ func (b BoundSubscription) Answered(acks []Ack) (messages []int64) {
 	return messages
 }
 
-// ByMessage reports whether b is an agent's own mailbox that exists only because a message was sent
-// to that name, which may be a typo. Such a mailbox has the rule [StartNew]. A mailbox that was
-// opened explicitly, for example by tundish init, has [StartAll] (MSG-6).
+// ByMessage reports whether b is an agent's own mailbox that exists only because a message was sent to that name, which
+// may be a typo. Such a mailbox uses [StartNew]. A mailbox that was opened explicitly, for example by tundish init,
+// uses [StartAll] (MSG-6).
 func (b BoundSubscription) ByMessage() bool {
 	return b.OwnMailbox() && b.Subscription.Rules.Start == StartNew
 }
 
 // Message is the payload of an item in a mailbox: what one agent writes to another.
 type Message struct {
-	From string // the sender, who gets the answer
+	From string // the sender, who receives the answer
 	Text string
 	Re   int64 // id of the message that this one answers; 0 for none
-	// Until is set in a question that a command waits for: the Unix second at which it
-	// stops waiting.
+	// Until is set in a question that a command is waiting on. It is the Unix time at which the command stops waiting.
 	Until int64
-	// Held is nonzero in an answer that a waiting command is meant to take, and no pull delivers
-	// such an answer. In case the command never takes it, a copy without Held is scheduled as
-	// ordinary mail. Held is the Unix second at which that copy is due (MSG-5).
+	// Held is nonzero in an answer that a waiting command is meant to receive; pulls do not deliver such an answer. In
+	// case the command never receives it, a copy without Held is scheduled as ordinary mail. Held is the Unix time at
+	// which that copy is due (MSG-5).
 	Held int64
-	// SentAt and DueAt are set in a message that was scheduled: the Unix seconds at which it was
-	// sent, and from which it was due. Its item is created only by the next pull or publish after
-	// that, which may be days later (MSG-10).
+	// SentAt and DueAt are set in a message that was scheduled: the Unix times at which it was sent and at which it
+	// became due. Its item is created only by the next pull or publish after that, which may be days later (MSG-10).
 	SentAt, DueAt int64
 }
 
@@ -126,9 +124,8 @@ func (m Message) JSON() []byte {
 	}(m)))
 }
 
-// ParseMessage reads the payload of an item as a message. ok is false if the queue is not a
-// mailbox, if the payload has a field that [Message] lacks, or if the message fails
-// [Message.Check].
+// ParseMessage parses an item's payload as a message. ok is false if the queue is not a mailbox, if the payload has a
+// field that [Message] lacks, or if the message fails [Message.Check].
 func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	if MailboxOwner(queue) == "" || len(payload) > maxMessagePayload {
 		return m, false
@@ -158,8 +155,8 @@ func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	return m, err == nil && m.Check() == nil
 }
 
-// HoldAnswer returns the Unix second until which an answer to m, given at now, is withheld from
-// pulls for the command that waits for it. It returns 0 if no command waits any more (MSG-5).
+// HoldAnswer returns the Unix time until which an answer to m, given at now, is withheld from pulls and reserved for
+// the waiting command. It returns 0 if no command is waiting any longer (MSG-5).
 func (m Message) HoldAnswer(now int64) int64 {
 	if m.Until <= now {
 		return 0
@@ -167,8 +164,8 @@ func (m Message) HoldAnswer(now int64) int64 {
 	return min(m.Until, now+maxWithholdSeconds)
 }
 
-// Held reports whether the item is an answer that is withheld for the command that waits for it. No
-// pull delivers such an item (MSG-5).
+// Held reports whether the item is an answer that is withheld for the command that is waiting for it. No pull delivers
+// such an item (MSG-5).
 func (i Item) Held() bool {
 	m, ok := ParseMessage(i.Queue, i.Payload)
 	return ok && m.Held != 0

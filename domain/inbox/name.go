@@ -6,14 +6,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// MaxNameBytes is the longest name of a subscription or a subscriber (OBJ-5).
+// MaxNameBytes is the maximum length of a subscription or subscriber name (OBJ-5).
 const MaxNameBytes = 64
 
-// CheckSubscription returns an error if name is not a valid name of a subscription
-// (OBJ-5).
+// CheckSubscription returns an error if name is not a valid subscription name (OBJ-5).
 func CheckSubscription(name string) error { return checkName("subscription", name) }
 
-// CheckSubscriber returns an error if name is not a valid name of a subscriber (OBJ-5).
+// CheckSubscriber returns an error if name is not a valid subscriber name (OBJ-5).
 func CheckSubscriber(name string) error { return checkName("subscriber", name) }
 
 func checkName(what, name string) error {
@@ -32,9 +31,8 @@ func checkName(what, name string) error {
 	return nil
 }
 
-// FitName derives a valid subscriber or subscription name from text. It joins the runs of allowed
-// characters with hyphens, and cuts the result to at most size bytes. The name is empty if nothing
-// remains.
+// FitName derives a valid subscriber or subscription name from text. It joins the runs of allowed characters with
+// hyphens and truncates the result to at most size bytes. The name is empty if nothing remains.
 func FitName(text string, size int) string {
 	var parts []string
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return !isNameRune(r) }) {
@@ -53,7 +51,7 @@ func isNameRune(r rune) bool {
 	return isUpper || isLower || isDigit || strings.ContainsRune("._:-", r)
 }
 
-// CheckQueue returns an error if name is not a valid name of a queue (OBJ-5).
+// CheckQueue returns an error if name is not a valid queue name (OBJ-5).
 func CheckQueue(name string) error {
 	if strings.Contains(name, "]") {
 		return domain.Invalidf("leave it out, since tags end with it", "the queue name %q contains ]", domain.Shorten(name))
@@ -61,6 +59,5 @@ func CheckQueue(name string) error {
 	return domain.CheckLabel("queue name", name)
 }
 
-// CheckKey returns an error if key is not a valid key of an item (OBJ-5). A key may
-// contain ].
+// CheckKey returns an error if key is not a valid item key (OBJ-5). A key may contain ].
 func CheckKey(key string) error { return domain.CheckLabel("key", key) }

@@ -1,18 +1,17 @@
 package inbox
 
-// Item is a published item (OBJ-1). Ids rise in the order of the commits, across all queues, and
-// are never reused.
+// Item is a published item (OBJ-1). Ids increase in commit order, across all queues, and are never reused.
 type Item struct {
 	ID        int64
 	Queue     string
-	Key       *string // nil if the publisher gave none
+	Key       *string // nil if the item has no key
 	Payload   []byte  // canonical JSON
 	CreatedAt int64   // Unix seconds
-	ExpiresAt int64   // Unix seconds; not delivered from then on; 0 means never (TIME-6)
+	ExpiresAt int64   // Unix time from which the item is no longer delivered; 0 means never (TIME-6)
 }
 
-// Counts has the numbers of items that were dropped, skipped or parked instead of being delivered.
-// The next status line reports these numbers, and they then start again from zero (PULL-7).
+// Counts holds the numbers of items that were dropped, skipped or parked instead of being delivered. The next status
+// line reports these numbers, after which they are reset to zero (PULL-7).
 type Counts struct {
 	Dropped int64 `json:"dropped"` // unread matching items that retention removed (RET-2)
 	Errors  int64 `json:"errors"`  // items skipped because the filter failed (PULL-2)
@@ -28,16 +27,16 @@ func (c Counts) Plus(d Counts) Counts {
 type Subscription struct {
 	Name  string
 	Rules Rules
-	// Broken says why the stored rules cannot be used, or is empty if they can. In a broken
-	// subscription only Rules.Queue is set, and nothing is delivered (PULL-10).
+	// Broken explains why the stored rules cannot be used, or is empty if they can. In a broken subscription only
+	// Rules.Queue is set, and nothing is delivered (PULL-10).
 	Broken string
 	// Scan is the position of all subscribers under share one: the id of the last item
 	// that was scanned (OBJ-2). It is not used under share all.
 	Scan       int64
 	Unreported Counts
 	LastError  string // the filter's last error under share one; empty if there is none
-	// Paused means that it gives out no jobs (SUB-9). A pause is not among the rules, because a worker replaces
-	// those when it starts.
+	// Paused indicates that the subscription delivers no jobs (SUB-9). It is not part of the rules, because a worker
+	// replaces them when it starts.
 	Paused bool
 }
 
@@ -50,13 +49,13 @@ type Span struct {
 // Has reports whether id is in the span.
 func (s Span) Has(id int64) bool { return id > s.After && id <= s.Through }
 
-// Binding connects a subscriber with a subscription (OBJ-3).
+// Binding connects a subscriber to a subscription (OBJ-3).
 type Binding struct {
 	Subscription string
 	Subscriber   string
 	Position     int64 // id of the last item that was scanned, under share all
-	NextAt       int64 // Unix seconds; due from then on
-	LastPull     int64 // number of the last pull that delivered; 0 for none
+	NextAt       int64 // Unix time from which the binding is due
+	LastPull     int64 // number of the last pull that delivered items; 0 for none
 	Unreported   Counts
 	LastError    string // the filter's last error under share all; empty if there is none
 	// Judged saves the progress of a scan that ran out of time, so that the next pull can continue
@@ -64,9 +63,8 @@ type Binding struct {
 	// filter; older items are still unchecked (PULL-14). Under latest per key, the range says
 	// nothing about items whose key differs from the key of item Position+1 (SEL-1).
 	Judged Span
-	// CountsLeases says that the last pull to find jobs counted the subscriber's leases toward the
-	// limit, so that a wait can predict the next pull (JOB-1.8). Every such pull sets it again, so
-	// exports leave it out.
+	// CountsLeases indicates that the last pull to find jobs counted the subscriber's leases toward the limit, so that
+	// a wait can predict the next pull (JOB-1.8). Every such pull sets it again, so exports omit it.
 	CountsLeases bool
 }
 
@@ -87,7 +85,7 @@ func (b BoundSubscription) Position() int64 {
 	return b.Binding.Position
 }
 
-// Ack says who has handled an item (OBJ-4).
+// Ack records who handled an item (OBJ-4).
 type Ack struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"item,omitempty"`
@@ -96,16 +94,16 @@ type Ack struct {
 	Note         string `json:"note,omitempty"` // empty if there is none (ACK-3)
 }
 
-// Lease gives an item to one subscriber until the second Until (OBJ-4). If Parked is set, the item
-// is a dead letter and is not leased again (PULL-6). A lease without an owner results from a nack,
-// and only keeps pulls from delivering the item before Until (ACK-3).
+// Lease assigns an item to one subscriber until the Unix time Until (OBJ-4). If Parked is set, the item is a dead
+// letter and is not leased again (PULL-6). A lease without an owner results from a nack, and only keeps pulls from
+// delivering the item before Until (ACK-3).
 type Lease struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"item,omitempty"`
 	Owner        string `json:"owner"`      // empty after a nack
 	Granted      int64  `json:"granted_at"` // Unix seconds
 	Until        int64  `json:"until"`      // Unix seconds
-	Attempts     int64  `json:"attempts"`   // leases on the item since it was last unparked, with this one
+	Attempts     int64  `json:"attempts"`   // leases on the item since it was last unparked, including this one
 	Parked       bool   `json:"parked"`
 }
 
@@ -124,7 +122,7 @@ type Dedupe struct {
 	// Scheduled is nonzero while the message is still scheduled and has not become an item. It is
 	// then the message's [Scheduled.Number], and Item is 0 (TIME-5).
 	Scheduled int64 `json:"scheduled,omitempty"`
-	// At is the Unix second from which [DedupeTTL] counts: that of the publish, unless the record
-	// was renewed (PUB-4) or extended (TIME-5.2).
+	// At is the Unix time from which [DedupeTTL] counts: the publish time, unless the record was renewed (PUB-4) or
+	// extended (TIME-5.2).
 	At int64 `json:"at"`
 }

@@ -11,26 +11,26 @@ type Retention struct {
 // DefaultRetention returns the limits for queues that the configuration does not list.
 func DefaultRetention() Retention { return Retention{MaxItems: 10000} }
 
-// MaxRemoval is the largest number of items that one publish removes (RET-4).
+// MaxRemoval is the maximum number of items that one publish removes (RET-4).
 const MaxRemoval = 1000
 
-// Removal returns how many old items a publish may remove, given how many new items it has stored.
-// Up to [MaxRemoval], the result is higher than stored, so that a queue over its limit shrinks. It
-// is low enough that other writers do not wait long (RET-4).
+// Removal returns how many old items a publish may remove, given how many new items it stored. Up to [MaxRemoval], the
+// result is higher than stored, so that a queue over its limit shrinks. It is low enough that other writers do not wait
+// long (RET-4).
 func Removal(stored int) int {
 	const more = 250
 	return min(stored+more, MaxRemoval)
 }
 
-// QueueReader is a subscription of a queue, with the facts that retention needs.
+// QueueReader is a subscription to a queue, with the facts that retention needs.
 type QueueReader struct {
 	Subscription Subscription
 	Bindings     []Binding
 	LowestOpen   int64 // lowest item with a lease that was neither acked nor parked; 0 for none
 }
 
-// AgedBefore returns the Unix second before which an item must have been created to be too old at
-// now. ok is false if there is no age limit (RET-2). An item of exactly the maximum age stays.
+// AgedBefore returns the Unix time before which an item must have been created to be too old at now. ok is false if
+// there is no age limit (RET-2). An item of exactly the maximum age is kept.
 func (r Retention) AgedBefore(now int64) (before int64, ok bool) {
 	return now - r.MaxAge, r.MaxAge > 0
 }
@@ -43,15 +43,15 @@ func (r Retention) Excess(count int64) int64 {
 	return max(0, count-r.MaxItems)
 }
 
-// Hold returns the retention floor, which is the highest id that the limit MaxItems may remove. The
-// result is at most top. Every bound subscriber's position has reached that id. In each share-one
-// subscription that has subscribers, the id is also below all open leases (RET-1).
+// Hold returns the retention floor, which is the highest id that the MaxItems limit may remove. The result is at most
+// top. Every subscriber's position has reached that id. In each share-one subscription that has subscribers, the id is
+// also below all open leases (RET-1).
 //
 // A subscription without subscribers does not lower the floor (RET-3), and neither does a closed
 // session (SES-8). If a subscription's rules cannot be read, the conditions of both share all and
 // share one apply to it.
 //
-// PostgreSQL's function tundish_trim_queue repeats this rule, so change both together.
+// The PostgreSQL function tundish_trim_queue duplicates this rule, so change both together.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
 		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })
@@ -78,13 +78,13 @@ func Hold(readers []QueueReader, top int64) int64 {
 // dropped if the subscription's filter matches (RET-2).
 type Loss struct {
 	Subscription string
-	Subscriber   string // empty under share one, where the subscription counts it
+	Subscriber   string // empty under share one, where the loss is counted for the subscription
 	Item         int64
 	Certain      bool // the item had an open lease, so it counts without running the filter
 }
 
-// Losses returns the losses that the readers of a queue suffer if the items in removed are deleted.
-// removed must be ascending. acks and leases are those on these items.
+// Losses returns the losses for a queue's readers if the items in removed are deleted. removed must be ascending. acks
+// and leases are the acks and leases on those items.
 func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) []Loss {
 	type claim struct {
 		subscription string
@@ -155,7 +155,7 @@ func Drop(readers []QueueReader, losses []Loss, matches func(subscription string
 // that directly follow it, but never past a kept item (RET-2). removed must be ascending. next is
 // the first kept item after the position, or 0 if there is none.
 //
-// PostgreSQL's function tundish_position_after repeats this rule, so change both together.
+// The PostgreSQL function tundish_position_after duplicates this rule, so change both together.
 func Advance(position int64, removed []int64, next int64) int64 {
 	for _, id := range removed {
 		if next != 0 && id > next {

@@ -5,16 +5,16 @@ import (
 	"slices"
 )
 
-// Question is a message whose sender waits for the answer.
+// Question is a message whose sender is waiting for the answer.
 type Question struct {
 	ID             int64
 	From, To, Text string
 }
 
-// Ring detects a deadlock between agents that wait for each other's answers (SES-13). It is called
-// when asker is about to wait for reader. It returns the shortest chain of open questions through
-// which reader already waits for asker, or nil if there is none. The first question is from reader,
-// and the last is to asker. openQuestions returns the open questions to an agent.
+// Ring detects a deadlock between agents that wait for each other's answers (SES-13). It is called when asker is about
+// to wait for reader. It returns the shortest chain of open questions through which reader is already waiting for
+// asker, or nil if there is none. The first question is from reader, and the last is to asker. openQuestions returns
+// the open questions to an agent.
 //
 // A role is a name that several sessions can share. If only one session reads a role's mail, sole
 // maps the role to that session's name, and waiting for the role counts as waiting for the session.

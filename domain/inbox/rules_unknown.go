@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// UnknownRulesError names what this release does not know in some rules. If they are stored, a newer release may have
-// written them (PULL-10.13). Exactly one of its fields is set.
+// UnknownRulesError identifies a setting or value that this release does not recognize. If the rules are stored, a
+// newer release may have written them (PULL-10.13). Exactly one of its fields is set.
 type UnknownRulesError struct {
 	Settings string // quoted and separated by commas, as in "colour", "rate"
 	Choice   string // a known setting with its unknown value, as in select "best"
@@ -27,8 +27,8 @@ func (e UnknownRulesError) Error() string {
 }
 
 // UnknownRulesIn recovers the error from a text that ends with [Subscription.Broken]. That text is all that a store
-// reports of unusable rules, in subscriptions and in the findings of a check. If the rules are broken in another way,
-// or not at all, it returns the zero value.
+// reports about unusable rules, both in subscriptions and in check results. If the rules are broken in another way, or
+// not at all, it returns the zero value.
 func UnknownRulesIn(broken string) UnknownRulesError {
 	if broken == "" {
 		return UnknownRulesError{}

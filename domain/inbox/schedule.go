@@ -1,41 +1,40 @@
 package inbox
 
-// Scheduled is a message that is not an item yet, because its time has not come. Once it is due,
-// the next publish or pull on its queue turns it into an item. The item gets its id only then, so
-// no subscriber's position can already be beyond it (TIME-1).
+// Scheduled is a message that is not an item yet, because it is not due yet. Once it is due, the next publish or pull
+// on its queue turns it into an item. The item gets its id only then, so no subscriber's position can already be beyond
+// it (TIME-1).
 type Scheduled struct {
 	Number    int64 // for `unschedule`
 	Queue     string
-	Key       *string // nil if the publisher gave none
+	Key       *string // nil if the message has no key
 	Payload   []byte  // canonical JSON
 	Dedupe    string  // the publisher's id; empty for none
-	At        int64   // Unix seconds; due from then on
-	MadeAt    int64   // Unix seconds of its publish; may be 0 unless Delayed
-	Delayed   bool    // At is MadeAt plus a delay; otherwise the publisher named the time
+	At        int64   // Unix time from which the message is due
+	MadeAt    int64   // Unix time of the publish; may be 0 unless Delayed
+	Delayed   bool    // At is MadeAt plus a delay; otherwise the publisher specified the time
 	ExpiresAt int64   // Unix seconds; 0 means never
 }
 
-// DueBy says which scheduled messages are due, as two limits that a store can use in a query. A
-// message is due if its At has come. A Delayed message is also due if its MadeAt is too far in the
-// future, which means that the clock was wrong when it was published (TIME-3).
+// DueBy defines which scheduled messages are due, as two bounds that a store can use in a query. A message is due if
+// its At has been reached. A Delayed message is also due if its MadeAt is too far in the future, which means that the
+// clock was wrong when it was published (TIME-3).
 type DueBy struct {
 	AtMost    int64 // due if At ≤ this
 	MadeAfter int64 // due if Delayed and MadeAt > this
 }
 
-// DueAt returns the limits at now. A delay that began more than a minute in the future was stored
-// with a wrong clock. Its remaining length is unknown, so it counts as over, as with due times and
-// leases (STO-7). A fixed time that the publisher named is always respected.
+// DueAt returns the bounds at now. A delay that began more than a minute in the future was stored with an incorrect
+// clock. Its remaining length is unknown, so it counts as elapsed, as with due times and leases (STO-7). A fixed time
+// specified by the publisher is always honored.
 func DueAt(now int64) DueBy { return DueBy{AtMost: now, MadeAfter: now + clockSlack} }
 
-// Has reports whether a message is due. PostgreSQL's function tundish_publish repeats this rule, so change
-// both together.
+// Has reports whether a message is due. The PostgreSQL function tundish_publish duplicates this rule, so change both
+// together.
 func (r DueBy) Has(s Scheduled) bool {
 	return s.At <= r.AtMost || s.Delayed && s.MadeAt > r.MadeAfter
 }
 
-// MaxRelease is the largest number of due messages that one publish or pull turns into
-// items, per queue (TIME-4).
+// MaxRelease is the maximum number of due messages that one publish or pull turns into items, per queue (TIME-4).
 const MaxRelease = 500
 
 // Released returns the item that the message becomes at now. It counts as created now

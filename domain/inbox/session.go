@@ -26,18 +26,17 @@ func digest(parts ...string) string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// FolderStems returns the possible stems for the names of a folder's sessions, the preferred one
-// first. A stem is the first part of such a name, as app is of app.claude. The first stem is made
-// from name, the folder's name. The others add a hash of identity, for use if another folder has
-// reserved the first. identity must be unique to the folder, even across machines (SES-4).
+// FolderStems returns the possible stems for the names of a directory's sessions, in order of preference. A stem is the
+// first part of such a name, such as app in app.claude. The first stem is made from name, the directory's name. The
+// others add a hash of identity, for use if another directory has reserved the first. identity must be unique to the
+// directory, even across machines (SES-4).
 func FolderStems(name, identity string) []string {
 	stem := cmp.Or(strings.Trim(FitName(strings.ReplaceAll(name, ":", "-"), maxStem), ".-"), "work")
 	suffix := digest(identity)
 	return []string{stem, stem + "-" + suffix[:3], stem + "-" + suffix}
 }
 
-// SessionName returns the first name for a session that is not taken: app.claude, then
-// app.claude-2 (SES-4).
+// SessionName returns the first unused session name: app.claude, then app.claude-2 (SES-4).
 func SessionName(stem, host string, taken func(name string) bool) string {
 	name := stem + "." + host
 	for n := 2; taken(name); n++ {
@@ -51,9 +50,9 @@ const (
 	branchPrefix      = "tundish:"
 )
 
-// Reservation returns the record that reserves a stem, the first part of session names, for the
-// folder with the given identity (see [FolderStems]). The record takes the form of a subscription
-// without subscribers, so that every store and every export can contain it.
+// Reservation returns the record that reserves a stem, the first part of session names, for the directory with the
+// given identity (see [FolderStems]). The record takes the form of a subscription without subscribers, so that every
+// store and every export can contain it.
 func Reservation(stem, identity string) Subscription {
 	return Subscription{Name: reservationPrefix + stem, Rules: DefaultRules(reservationPrefix + digest(identity))}
 }
@@ -74,7 +73,7 @@ func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	return Subscription{Name: FitName(branchPrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
 }
 
-// IsRoute reports whether s is a branch subscription, as [Route] returns it.
+// IsRoute reports whether s is a branch subscription, as returned by [Route].
 func (s Subscription) IsRoute() bool {
 	if s.Rules.Share != One || s.Rules.Consume != OnRead || !strings.HasPrefix(s.Name, branchPrefix) {
 		return false

@@ -11,7 +11,7 @@ import (
 // Such an item stays unread, because the machine may only have been busy. But it must not slow every hook, so after
 // two timeouts they leave it to pulls that have more time (PULL-15.13).
 
-// SlowItemPrefix begins the names of the states that hold a [SlowItem].
+// SlowItemPrefix is the name prefix of the states that hold a [SlowItem].
 const SlowItemPrefix = "tundish/slow-item/"
 
 // Hooks leave an item from its second timeout on. They try it again after a pause, which doubles with each further
@@ -22,7 +22,7 @@ const (
 	longestPauseSeconds = 3600
 )
 
-// SlowItem describes the last item that has timed out for one binding. The zero value means that none has.
+// SlowItem describes the last item that timed out for one binding. The zero value means that none has.
 type SlowItem struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"`
@@ -33,11 +33,10 @@ type SlowItem struct {
 	Told         bool   `json:"told,omitempty"` // the subscriber has been sent [SlowItem.Message]
 }
 
-// SlowItemState returns the name of the state with a binding's record.
+// SlowItemState returns the name of the state that holds a binding's record.
 func SlowItemState(b Binding) string { return SlowItemPrefix + b.Subscription + "/" + b.Subscriber }
 
-// ParseSlowItem reads the data of a state. A missing or damaged one gives the zero value, so that the item is simply
-// tried.
+// ParseSlowItem parses a state's data. Missing or damaged data yields the zero value, so that the item is simply tried.
 func ParseSlowItem(data []byte) (r SlowItem) {
 	if json.Unmarshal(data, &r) != nil {
 		return SlowItem{}
@@ -56,15 +55,16 @@ func (r SlowItem) AfterTimeout(b BoundSubscription, item, now int64) SlowItem {
 	return r
 }
 
-// IsLasting reports whether the item has timed out so often that somebody should hear of it.
+// IsLasting reports whether the item has timed out often enough that someone should be notified.
 func (r SlowItem) IsLasting() bool { return r.Timeouts >= timeoutsToLeave }
 
-// HoldsUp reports whether the item is lasting and still unread, under the expressions that were too slow for it.
+// HoldsUp reports whether the item keeps timing out and is still unread, under the expressions that were too slow for
+// it.
 func (r SlowItem) HoldsUp(rules Rules, position int64) bool {
 	return r.IsLasting() && r.Expressions == checksum(rules) && r.Item > position
 }
 
-// IsLeft reports whether a hook at the Unix second now does not even try the item.
+// IsLeft reports whether a hook at the Unix second now skips the item without trying it.
 func (r SlowItem) IsLeft(rules Rules, now int64) bool {
 	if !r.IsLasting() || r.Expressions != checksum(rules) {
 		return false
@@ -74,7 +74,7 @@ func (r SlowItem) IsLeft(rules Rules, now int64) bool {
 	return r.At <= now && now < r.At+pause
 }
 
-// Message tells the subscriber how to get the item. pull is the command line that does it.
+// Message tells the subscriber how to get the item. pull is the command line that retrieves it.
 func (r SlowItem) Message(pull string) string {
 	return fmt.Sprintf("Item %d of your subscription %s takes longer to filter than a hook may run, perhaps because this machine is busy. "+
 		"It stays unread, with the items after it. Unless it has arrived meanwhile, run: %s\nThis message needs no reply.", r.Item, r.Subscription, pull)

@@ -16,11 +16,12 @@ type State struct {
 	ExpiresAt int64  // Unix seconds; 0 for never
 }
 
-// ReservedPrefix begins the names of some states that tundish keeps for itself, such as the record of a queue's spared
-// items. Publishers cannot use it. Existing databases hold these names, so its spelling must stay.
+// ReservedPrefix is the name prefix of some states that tundish reserves for its own use, such as the record of a
+// queue's spared items. Publishers cannot use it. Existing databases contain these names, so the prefix must not
+// change.
 const ReservedPrefix = "failure/"
 
-// Limits of a state.
+// State limits.
 const (
 	MaxStateBytes     = 1 << 20
 	maxStateNameBytes = 1024
@@ -33,7 +34,7 @@ func (s State) Expired(now int64) bool { return expired(s.ExpiresAt, now) }
 // that is deleted and later created again does not repeat them.
 func (s State) NextVersion(now int64) int64 { return max(s.Version+1, now*1_000_000) }
 
-// CheckState returns an error if a publisher cannot give a state this name.
+// CheckState returns an error if a publisher is not allowed to use this state name.
 func CheckState(name string) error {
 	switch {
 	case name == "" || len(name) > maxStateNameBytes || domain.Escape(name) != name:
@@ -47,10 +48,9 @@ func CheckState(name string) error {
 	return nil
 }
 
-// Withdrawn reports whether an item should be deleted when its publisher takes it back. It is
-// deleted if some subscriber would still receive it later, or if nobody can have received it yet.
-// Otherwise it stays (PUB-5). readers are the subscriptions whose filter matches the item. acks and
-// leases are the item's acks and leases.
+// Withdrawn reports whether an item should be deleted when its publisher withdraws it. It is deleted if some subscriber
+// would still receive it later, or if nobody can have received it yet. Otherwise it is kept (PUB-5). readers are the
+// subscriptions whose filter matches the item. acks and leases are the item's acks and leases.
 func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, now int64) bool {
 	for _, loss := range Losses(readers, []int64{item}, acks, leases) {
 		held := func(l Lease) bool { return l.Subscription == loss.Subscription && l.Held(now) }

@@ -13,7 +13,7 @@ type Status struct {
 	More         bool  // more items are waiting (PULL-3)
 	Unacked      int64 // items that were shown earlier and not acked (PULL-5)
 	Counts       Counts
-	Lease        int64 // length of the leases of this pull in seconds; 0 for none
+	Lease        int64 // duration of this pull's leases in seconds; 0 for none
 }
 
 // Silent reports whether there is nothing to print.

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Strip removes the escape sequences of terminals and [domain.Hidden] characters from text (PULL-16).
+// Strip removes terminal escape sequences and [domain.Hidden] characters from text (PULL-16).
 func Strip(text string) string {
 	if domain.Plain(text) {
 		return text
@@ -81,18 +81,18 @@ type Rendering struct {
 // maxTemplateError is the longest error text after a failed template (PULL-8).
 const maxTemplateError = 200
 
-// ItemText returns what a pull prints for item, without the final newline (PULL-8, PULL-16).
-// rendering is nil if the rules have no template. program is how suggested commands begin, such as
-// "tundish --db /srv/t.db"; empty means "tundish".
+// ItemText returns what a pull prints for item, without the final newline (PULL-8, PULL-16). rendering is nil if the
+// rules have no template. program is the prefix for suggested commands, such as "tundish --db /srv/t.db"; empty means
+// "tundish".
 //
-// limit is the size of the pull's output in bytes. Without a template, a longer text may be cut
-// somewhere after limit bytes, to avoid formatting the part of a large payload that cannot be
-// printed. [Cut] gives the same result for the shortened text as for the whole text (PULL-9).
+// limit is the size of the pull's output in bytes. Without a template, a longer text may be truncated somewhere after
+// limit bytes, to avoid formatting the part of a large payload that cannot be printed. [Cut] gives the same result for
+// the shortened text as for the whole text (PULL-9).
 func ItemText(item Item, consume Consume, rendering *Rendering, limit int, program string) string {
 	return ItemTextAt(item, consume, rendering, limit, program, item.CreatedAt)
 }
 
-// ItemTextAt is ItemText for a pull at the Unix second now. An old message shows its age (SES-12).
+// ItemTextAt is like ItemText, for a pull at the Unix second now. An old message shows its age (SES-12).
 func ItemTextAt(item Item, consume Consume, rendering *Rendering, limit int, program string, now int64) string {
 	if rendering == nil {
 		return defaultText(item, limit, program, now)
@@ -188,7 +188,7 @@ func beginsWithTag(line string) bool {
 	}
 }
 
-// Program is the default name of the program in the commands that texts suggest.
+// Program is the default program name in suggested commands.
 const Program = "tundish"
 
 // Cut shortens text to at most size bytes, without splitting a character. A shortened text ends

@@ -5,21 +5,21 @@ import (
 	"slices"
 )
 
-// Each wake-up costs a request to a model, so wake-ups are limited. They are at least WakePause
-// milliseconds apart, and at most MaxWakes happen within WakeHour milliseconds (WAKE-6).
+// Each wake-up costs a model request, so wake-ups are limited. They are at least WakePause milliseconds apart, and at
+// most MaxWakes happen within WakeHour milliseconds (WAKE-6).
 const (
 	WakePause = 3_000
 	WakeHour  = 3_600_000
 	MaxWakes  = 60
 )
 
-// NextWake returns the earliest time, now or later, at which waiting mail may wake an idle session.
-// All times are Unix milliseconds. woken has the times of the session's earlier wake-ups. Those
-// after now are ignored, because the clock has been set back since.
+// NextWake returns the earliest time, now or later, at which waiting mail may wake an idle session. All times are Unix
+// milliseconds. woken holds the times of the session's earlier wake-ups. Those after now are ignored, because the clock
+// has been set back since.
 //
-// If message is set, the mail is a message to the session's agent, and wakes it at once. Other
-// items wait until the interval every has passed since the last wake-up. Nothing wakes a session
-// twice within WakePause, or more than MaxWakes times within WakeHour.
+// If message is set, the mail is a message to the session's agent, and wakes it immediately. Other items wait until the
+// interval every has passed since the last wake-up. Nothing wakes a session twice within WakePause, or more than
+// MaxWakes times within WakeHour.
 func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 	past := slices.DeleteFunc(slices.Sorted(slices.Values(woken)), func(at int64) bool { return at > now })
 	next := now
@@ -39,9 +39,8 @@ func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 // WatchQueue is the queue to which the poller, tundish watch, publishes.
 const WatchQueue = "github-watch"
 
-// Wakes reports whether an item should wake an idle session, which costs a request to a model. It
-// is false only for an item in [WatchQueue] whose payload has "wake":false. The session gets such
-// an item with its next delivery (WAKE-8).
+// Wakes reports whether an item should wake an idle session, which costs a model request. It is false only for an item
+// in [WatchQueue] whose payload has "wake":false. The session receives such an item with its next delivery (WAKE-8).
 func (i Item) Wakes() bool {
 	news := struct {
 		Wake bool `json:"wake"`

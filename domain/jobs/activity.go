@@ -1,6 +1,6 @@
 package jobs
 
-// ActiveAt returns the Unix second at which the item was last published, leased or acked.
+// ActiveAt returns the Unix time at which the item was last published, leased or acked.
 func (f Facts) ActiveAt() int64 {
 	at := f.Item.CreatedAt
 	if f.Lease != nil {

@@ -14,10 +14,10 @@ import (
 // library's Consume (LIB-2, LIB-7). They say how it divides its workers between retries and new
 // items, and how it names its subscriptions. The rules for all leases are in domain/inbox.
 
-// Balance decides whether retries or new items go first in a consumer's next turn (LIB-2.9). The
-// kind that goes first gets as many of the free workers as it needs, and the other kind gets the
-// rest. So a turn usually leases only one kind, which touches fewer pages of the database than a mix
-// does. While both kinds wait, each gets half of the workers over time.
+// Balance decides whether retries or new items go first in a consumer's next turn (LIB-2.9). The kind that goes first
+// gets as many of the free workers as it needs, and the other kind gets the rest. A turn therefore usually leases only
+// one kind, which touches fewer database pages than a mix does. While both kinds are waiting, each gets half of the
+// workers over time.
 //
 // In the zero value, retries go first.
 type Balance struct {
@@ -27,8 +27,8 @@ type Balance struct {
 // RetriesFirst reports whether retries go first in the next turn.
 func (b Balance) RetriesFirst() bool { return b.retriesAhead <= 0 }
 
-// RetrySlots returns how many of the free workers get a retry, given the numbers of retries and of
-// new items that are waiting. PostgreSQL's function tundish_take_turn repeats this rule, so change both together.
+// RetrySlots returns how many of the free workers get a retry, given the numbers of retries and of new items that are
+// waiting. The PostgreSQL function tundish_take_turn duplicates this rule, so change both together.
 func (b Balance) RetrySlots(free, retries, newItems int) int {
 	if b.RetriesFirst() {
 		return min(retries, free)
@@ -36,9 +36,8 @@ func (b Balance) RetrySlots(free, retries, newItems int) int {
 	return min(retries, max(0, free-newItems))
 }
 
-// After returns the balance after a turn that has started the given numbers of retries and new
-// items. Only the kind that went first is counted, because the other one took workers that would
-// have been idle.
+// After returns the balance after a turn that started the given numbers of retries and new items. Only the kind that
+// went first is counted, because the other one took workers that would have been idle.
 func (b Balance) After(retries, newItems int) Balance {
 	if b.RetriesFirst() {
 		return Balance{b.retriesAhead + retries}
@@ -46,9 +45,9 @@ func (b Balance) After(retries, newItems int) Balance {
 	return Balance{b.retriesAhead - newItems}
 }
 
-// SortLongestDueFirst sorts ended leases so that the lease that ended earliest comes first. If a
-// lease's Until is still after now, it counts as ended only because the clock was wrong when it was
-// granted (STO-7). Its real end is unknown, so it is sorted first.
+// SortLongestDueFirst sorts expired leases so that the one that expired earliest comes first. If a lease's Until is
+// still after now, it counts as expired only because the clock was wrong when it was granted (STO-7). Its real expiry
+// time is unknown, so it is sorted first.
 func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	endedAt := func(l inbox.Lease) int64 {
 		if l.Until > now {
@@ -70,10 +69,9 @@ func RoundUpDelay(delay int64, now time.Time) int64 {
 	return delay
 }
 
-// QueueSubscription returns the name of the subscription for consumers with the given name on
-// queue. It is used if a subscription with their plain name already reads another queue. An example
-// is billing.refunds-1a2b3c4d (LIB-2.7). The hash avoids collisions with names that people choose,
-// and between queue names that are equal after truncation.
+// QueueSubscription returns the name of the subscription for consumers with the given name on queue. It is used if a
+// subscription with the plain name already reads another queue. An example is billing.refunds-1a2b3c4d (LIB-2.7). The
+// hash avoids collisions with names that people choose, and between queue names that are equal after truncation.
 func QueueSubscription(name, queue string) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
@@ -81,8 +79,8 @@ func QueueSubscription(name, queue string) string {
 	return inbox.FitName(name+"."+queue, inbox.MaxNameBytes-len(suffix)) + suffix
 }
 
-// ConsumerName undoes [QueueSubscription]. It returns subscription itself if that is a plain name, or
-// if the consumers' name was so long that it was cut.
+// ConsumerName is the inverse of [QueueSubscription]. It returns subscription itself if that is a plain name, or if the
+// consumers' name was so long that it was truncated.
 func ConsumerName(subscription, queue string) string {
 	for end := range subscription {
 		if name := subscription[:end]; QueueSubscription(name, queue) == subscription {

@@ -8,10 +8,10 @@ import (
 // This file holds the pure rules about a queue of jobs as a whole: how far it has got ([Counts]), when the
 // user is told of its end ([Ledger]), and which jobs can be cancelled (JOB-5 to JOB-7).
 
-// MaxCounted is the most rows that are read for one count, so that its cost does not grow with the queue.
+// MaxCounted is the maximum number of rows read for one count, so that its cost does not grow with the queue.
 const MaxCounted = 10_000
 
-// Counts says what has become of the stored jobs of a subscription that leases (JOB-5.1).
+// Counts counts the stored jobs of a leasing subscription by state (JOB-5.1).
 type Counts struct {
 	Done, Running, Dead int64
 	Waiting             int64 // includes retries, and scheduled messages that are due
@@ -19,11 +19,12 @@ type Counts struct {
 	HeldUp              int64 // behind a dead letter, and not among Waiting
 	IsPaused            bool
 
-	// These say that counting has stopped early, so that the count is a lower bound.
+	// These indicate that counting stopped early, so the count is a lower bound.
 	MoreDone, MoreRunning, MoreWaiting bool
 }
 
-// With returns the counts with one more item. One that no worker will get, such as an expired one, is not a job.
+// With returns the counts with one more item. An item that no worker will receive, such as an expired one, is not a
+// job.
 func (c Counts) With(state State) Counts {
 	switch state {
 	case Done:
@@ -41,7 +42,7 @@ func (c Counts) With(state State) Counts {
 	return c
 }
 
-// Open returns how many of the counted jobs are running, or will run without anybody's help.
+// Open returns how many of the counted jobs are running, or will run without intervention.
 func (c Counts) Open() int64 { return c.Running + c.Waiting }
 
 // HasOpen reports whether a job is open, or may be among those that were not counted (JOB-5.2).
@@ -64,13 +65,13 @@ func (p Part) Figure() string {
 
 func (p Part) String() string { return p.Figure() + " " + p.Word }
 
-// Parts returns the four counts that are always shown, in their order.
+// Parts returns the four counts that are always shown, in order.
 func (c Counts) Parts() [4]Part {
 	return [4]Part{{"done", c.Done, c.MoreDone}, {"running", c.Running, c.MoreRunning}, {"waiting", c.Waiting, c.MoreWaiting}, {"dead", c.Dead, false}}
 }
 
-// PartsWithRetries is like [Counts.Parts], but counts the retrying jobs apart from the waiting ones (JOB-5.4). They have
-// leases, like the running jobs, so counting stops for both at once.
+// PartsWithRetries is like [Counts.Parts], but counts the retrying jobs separately from the waiting ones (JOB-5.4).
+// They have leases, like the running jobs, so counting stops for both at once.
 func (c Counts) PartsWithRetries() [5]Part {
 	parts := c.Parts()
 	done, running, waiting, dead := parts[0], parts[1], parts[2], parts[3]
@@ -78,7 +79,7 @@ func (c Counts) PartsWithRetries() [5]Part {
 	return [5]Part{done, running, waiting, {"retrying", c.Retrying, c.MoreRunning}, dead}
 }
 
-// Remark returns what keeps jobs from running, such as "3 held up, paused", or "".
+// Remark returns a note on what is keeping jobs from running, such as "3 held up, paused", or "".
 func (c Counts) Remark() string {
 	switch {
 	case c.HeldUp > 0 && c.IsPaused:
@@ -91,7 +92,7 @@ func (c Counts) Remark() string {
 	return ""
 }
 
-// String returns words such as "9 done, 1 running, 2 waiting, 0 dead".
+// String returns a summary such as "9 done, 1 running, 2 waiting, 0 dead".
 func (c Counts) String() string {
 	parts := c.Parts()
 	text := fmt.Sprintf("%s, %s, %s, %s", parts[0], parts[1], parts[2], parts[3])

@@ -1,6 +1,6 @@
-// Package jobs has the rules for the items of a subscription that leases: what has become of one (tracking.go), how far
-// a queue has got (counts.go), which can be cancelled (cancel.go), how a consumer takes them (consumer.go), and which
-// ones a session may get (allowance.go).
+// Package jobs implements the rules for the items of a leasing subscription: an item's state (tracking.go), a queue's
+// progress (counts.go), which jobs can be canceled (cancel.go), how a consumer takes them (consumer.go), and which ones
+// a session may receive (allowance.go).
 //
 // No guide shows this package, so any release may change it.
 package jobs

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Usage says what the subscriptions of a queue have done with some of its items.
+// Usage describes what the subscriptions of a queue have done with some of its items.
 type Usage struct {
 	Readers []inbox.QueueReader
 	Acks    []inbox.Ack
@@ -14,9 +14,9 @@ type Usage struct {
 	Shown   []int64 // the items that a subscriber has received without a lease, and has yet to ack
 }
 
-// Deletable returns the items that a subscription has acked before a Unix second, and that no other
-// needs, in ascending order. An item is needed while it is unread, awaits an ack, or is a dead letter.
-// Nobody knows what a subscription with unusable rules needs, so it keeps all items (LIB-16).
+// Deletable returns the items that a subscription acked before the given Unix time and that no other subscription
+// needs, in ascending order. An item is needed while it is unread, awaits an ack, or is a dead letter. The needs of a
+// subscription with unusable rules are unknown, so it keeps all items (LIB-16).
 func (u Usage) Deletable(subscription string, before int64) (items []int64) {
 	if slices.ContainsFunc(u.Readers, func(r inbox.QueueReader) bool { return r.Subscription.Broken != "" }) {
 		return nil

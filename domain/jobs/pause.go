@@ -2,7 +2,7 @@ package jobs
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// IsPaused reports whether a subscription gives out no jobs because it was paused (SUB-9).
+// IsPaused reports whether a subscription delivers no jobs because it was paused (SUB-9).
 func IsPaused(sub inbox.Subscription) bool { return sub.Paused && CanPause(sub.Rules) }
 
 // KeepsPause reports whether a subscription is still paused after a change to new rules. A pause ends when the
@@ -12,8 +12,7 @@ func KeepsPause(sub inbox.Subscription, rules inbox.Rules) bool {
 	return sub.Paused && hadJobs && CanPause(rules)
 }
 
-// CanPause reports whether a subscription with these rules can be paused: it leases its items, and they are
-// not somebody's messages.
+// CanPause reports whether a subscription with these rules can be paused: it leases its items, and it is not a mailbox.
 func CanPause(rules inbox.Rules) bool {
 	return GrantsLeases(rules) && inbox.MailboxOwner(rules.Queue) == ""
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LedgerPrefix and the name of a subscription make the name of the state that holds its [Ledger].
+// LedgerPrefix followed by a subscription name is the name of the state that holds its [Ledger].
 const LedgerPrefix = "finished jobs "
 
 const (
@@ -17,9 +17,9 @@ const (
 	maxReports       = 10 // more than one is kept, because a notification may be delayed
 )
 
-// Report says that a subscription has no open job left, and what has become of its jobs since the previous report.
+// Report records that a subscription has no open jobs left, and what happened to its jobs since the previous report.
 type Report struct {
-	Number  int64 `json:"number"` // tells the reports of one second apart
+	Number  int64 `json:"number"` // distinguishes reports made in the same second
 	At      int64 `json:"at"`     // Unix seconds
 	Done    int64 `json:"done"`
 	Dead    int64 `json:"dead"`
@@ -27,7 +27,7 @@ type Report struct {
 	IsBound bool  `json:"bound,omitempty"` // only the newest jobs were counted
 }
 
-// String returns words such as "11 done, 1 dead".
+// String returns a summary such as "11 done, 1 dead".
 func (r Report) String() string {
 	text := fmt.Sprintf("%s, %s", Part{"done", r.Done, r.IsBound}, Part{"dead", r.Dead, r.IsBound})
 	if r.HeldUp > 0 {
@@ -41,9 +41,9 @@ type Ledger struct {
 	Queue      string     `json:"queue"`
 	Through    int64      `json:"through"`              // the items up to this id have been counted
 	Leftovers  []Leftover `json:"leftovers,omitempty"`  // the newest of those that may still run, ascending
-	Unreported int64      `json:"unreported,omitempty"` // done jobs whose own reports were left out
+	Unreported int64      `json:"unreported,omitempty"` // done jobs whose own reports were suppressed
 	SingleAt   int64      `json:"single_at,omitempty"`  // when a single successful job last caused a report
-	Reports    []Report   `json:"reports,omitempty"`    // the oldest first
+	Reports    []Report   `json:"reports,omitempty"`    // oldest first
 }
 
 // Leftover is a job that was not done when its queue was finished, such as a dead letter.
@@ -52,7 +52,7 @@ type Leftover struct {
 	DiedAt int64 `json:"died_at,omitempty"` // Unix seconds; 0 if it was not dead
 }
 
-// ParseLedger reads the data of a state. A missing or damaged ledger is empty, so its jobs are reported again.
+// ParseLedger parses a state's data. A missing or damaged ledger is empty, so its jobs are reported again.
 func ParseLedger(data []byte) (ledger Ledger) {
 	if json.Unmarshal(data, &ledger) != nil {
 		return Ledger{}
@@ -68,8 +68,8 @@ func (l Ledger) For(queue string) Ledger {
 	return l
 }
 
-// Finish has the facts about a subscription without an open job. They concern the leftovers of its ledger, and
-// the items after [Ledger.Through].
+// Finish holds the facts about a subscription without open jobs. They concern the leftovers of its ledger, and the
+// items after [Ledger.Through].
 type Finish struct {
 	Rules   inbox.Rules
 	Newest  int64         // the highest id in the queue
@@ -80,7 +80,7 @@ type Finish struct {
 	Now     int64
 }
 
-// Outcome says what a [Finish] leads to.
+// Outcome is the result of applying a [Finish].
 type Outcome uint8
 
 // The values of Outcome.

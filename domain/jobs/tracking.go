@@ -11,7 +11,7 @@ import (
 // It uses only what is stored: no record says that a pull has printed an item, or what an earlier filter
 // made of it.
 
-// State is the word for what has become of an item.
+// State names the processing state of an item.
 type State string
 
 // The states. The first five mean the same as for a job (LIB-11).
@@ -23,13 +23,13 @@ const (
 	Dead        State = "dead"
 	Passed      State = "passed"       // every reader's position is past it, and its pull would have left no record
 	Skipped     State = "skipped"      // the position is past it, although it has never been leased
-	Rejected    State = "rejected"     // by the present filter
-	FilterError State = "filter_error" // the present filter fails on it
+	Rejected    State = "rejected"     // rejected by the current filter
+	FilterError State = "filter_error" // the current filter fails on it
 	Expired     State = "expired"
 	Broken      State = "broken" // the subscription's rules cannot be used
 )
 
-// Word returns the state as screens show it. "Passed" would be read as the result of a build.
+// Word returns the state as it is displayed to users. "Passed" would be read as the result of a build.
 func (s State) Word() string {
 	if s == Passed {
 		return "moved past"
@@ -37,8 +37,8 @@ func (s State) Word() string {
 	return strings.ReplaceAll(string(s), "_", " ")
 }
 
-// OfJob returns the word that the library has for the state (LIB-11.1). It has one word for all items that no worker
-// will get.
+// OfJob returns the library's name for the state (LIB-11.1). The library uses one name for all items that no worker
+// will receive.
 func (s State) OfJob() string {
 	switch s {
 	case Done, Dead, Running, Retrying, Waiting:
@@ -47,11 +47,11 @@ func (s State) OfJob() string {
 	return string(Skipped)
 }
 
-// FilterOutcome is what the present filter makes of an item. The zero value is a match.
+// FilterOutcome is the result of running the current filter on an item. The zero value is a match.
 type FilterOutcome struct {
 	Rejects   bool
 	Error     string
-	IsUntried bool // the time for filters ran out first
+	IsUntried bool // the time budget for filters ran out first
 }
 
 // Facts is what a subscription has stored about an item.
@@ -67,40 +67,40 @@ type Facts struct {
 	Now          int64
 }
 
-// Delivery is what has become of an item in one subscription. Commands print it as JSON.
+// Delivery is the state of an item in one subscription. Commands print it as JSON.
 type Delivery struct {
 	Subscription string   `json:"subscription"`
 	State        State    `json:"state"`
 	IsJob        bool     `json:"-"`               // the subscription leases its items
 	CanRetry     bool     `json:"-"`               // it is dead, and would be delivered if it were unparked
-	Owner        string   `json:"owner,omitempty"` // who has acked it, or had its last lease
-	At           int64    `json:"at,omitempty"`    // when it was acked, leased, given back or parked
-	Until        int64    `json:"until,omitempty"` // when its lease or the delay of its retry ends
+	Owner        string   `json:"owner,omitempty"` // who acked it, or held its last lease
+	At           int64    `json:"at,omitempty"`    // when it was acked, leased, released or parked
+	Until        int64    `json:"until,omitempty"` // when its lease expires or its retry backoff ends
 	Attempts     int64    `json:"attempts,omitempty"`
 	Note         string   `json:"note,omitempty"`
-	Error        string   `json:"error,omitempty"`     // of its last attempt, the filter or the rules
+	Error        string   `json:"error,omitempty"`     // error from its last attempt, the filter or the rules
 	Filter       string   `json:"filter,omitempty"`    // if it rejects the item or fails on it
 	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
 	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
-	Behind       int64    `json:"behind,omitempty"`    // the job with its key for which it waits
+	Behind       int64    `json:"behind,omitempty"`    // the job with the same key that it is waiting for
 	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
-	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
+	Explanation  string   `json:"explanation"`         // for display; omits Note and Error
 
 	RetryingSince    int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
 	Postponed        string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
 	PostponedAgainAt int64  `json:"-"`                        // while it is postponed, the time of the last of several postponements in a row; otherwise 0
 
-	Round    int64 `json:"-"` // from 1; it grows when the job starts afresh after a failure
+	Round    int64 `json:"-"` // starts at 1; increases when the job starts over after a failure
 	Failures int64 `json:"-"` // in all rounds; consecutive postponements count once
 }
 
-// NeedsFilter reports whether the state depends on the filter, which decides nothing about an item that
-// has an ack or a lease.
+// NeedsFilter reports whether the state depends on the filter, which has no effect on an item that has an ack or a
+// lease.
 func (f Facts) NeedsFilter() bool {
 	return f.Ack == nil && f.Lease == nil && f.Subscription.Rules.Filter != ""
 }
 
-// State returns the word for what has become of the item.
+// State returns the item's processing state.
 func (f Facts) State() State {
 	rules, hasLease := f.Subscription.Rules, f.Lease != nil
 	isPassed := f.isPassed()
@@ -143,15 +143,15 @@ func (f Facts) IsUnread() bool {
 	return false
 }
 
-// ExpiresBeforeRetry reports whether an item that was given back or unparked will not be delivered again, because it
-// has expired by the time that its retry is due (ACK-3.18).
+// ExpiresBeforeRetry reports whether an item that was released or unparked will not be redelivered, because it will
+// have expired by the time its retry is due (ACK-3.18).
 func (f Facts) ExpiresBeforeRetry() bool {
 	state := f.State()
 	return f.Lease != nil && (state == Expired || state == Retrying && f.Item.Expired(f.Lease.Until))
 }
 
-// MaySupersede reports whether pulls under these rules may skip some of a number of unread items for newer ones, so
-// that the number is only a bound (VIEW-9.8).
+// MaySupersede reports whether pulls under these rules may skip some unread items in favor of newer ones, so that the
+// given count is only an upper bound (VIEW-9.8).
 func MaySupersede(rules inbox.Rules, unread int64) bool {
 	switch rules.Select {
 	case inbox.Latest:
@@ -265,15 +265,15 @@ func (f Facts) addFailures(d *Delivery) {
 	}
 }
 
-// Trial is what a filter and a template make of one item, for subscribe --dry-run (ASK-5).
+// Trial is the result of running a filter and a template on one item, for subscribe --dry-run (ASK-5).
 type Trial struct {
 	Item    int64  `json:"item"`
 	Result  string `json:"result"`          // Match, TemplateError, or the state Rejected, FilterError or Expired
 	Text    string `json:"text,omitempty"`  // what a pull would print
-	Error   string `json:"error,omitempty"` // of the filter or the template
+	Error   string `json:"error,omitempty"` // error from the filter or the template
 	Payload []byte `json:"-"`
 
-	Truncated bool `json:"truncated,omitempty"` // Text has only the beginning of the payload
+	Truncated bool `json:"truncated,omitempty"` // Text contains only the start of the payload
 }
 
 // The results of a Trial whose item a pull would deliver.

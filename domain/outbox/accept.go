@@ -24,7 +24,7 @@ type Acceptance struct {
 	ID              string // the id for the new entry
 	Lane            Lane
 	UserID          string // may be empty
-	ClientMessageID string // may be empty; then duplicates are not detected
+	ClientMessageID string // may be empty, in which case duplicates are not detected
 	Text            string
 	Model           json.RawMessage // may be empty
 }
@@ -61,8 +61,8 @@ func (a Acceptance) Check() error {
 	return nil
 }
 
-// Digest returns a hash of the text and the model. It shows whether a duplicate has the same
-// content as the original.
+// Digest returns a hash of the text and the model. It is used to check whether a duplicate has the same content as the
+// original.
 func (a Acceptance) Digest() string {
 	h := sha256.New()
 	var size [8]byte
@@ -89,14 +89,14 @@ type Dedupe struct {
 	Lane            Lane
 	ClientMessageID string
 	EntryID         string
-	Digest          string    // of the accepted text and model
+	Digest          string    // hash of the accepted text and model
 	AcceptedAt      time.Time // UTC, milliseconds
 	Final           string    // StatusDelivered or StatusDismissed; empty while the entry exists
 	EndedAt         time.Time // when the entry was delivered or dismissed; zero while it exists
 }
 
-// EndTime returns the EndedAt for an entry that is delivered or dismissed now. It is never before the acceptance, so
-// that a clock that has gone back does not shorten the life of the dedupe record (OUT-1.6).
+// EndTime returns the EndedAt for an entry that is delivered or dismissed now. It is never before the acceptance time,
+// so that setting the clock back does not shorten the lifetime of the dedupe record (OUT-1.6).
 func (e Entry) EndTime(now time.Time) time.Time {
 	if now.Before(e.AcceptedAt) {
 		return e.AcceptedAt

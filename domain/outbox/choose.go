@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Order says which entry of a lane is sent next.
+// Order determines which entry of a lane is sent next.
 type Order string
 
-// The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake
-// one that waits or is in error. OrderStrict sends only the first entry of the lane (OUT-2).
+// The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake one that is waiting
+// or in error. OrderStrict sends only the first entry of the lane (OUT-2).
 //
-// OrderTurns is OrderStrict, and an entry also waits until its session's agent has finished its
-// turn. Only the deliverer for opencode can tell that (OUT-23).
+// OrderTurns is like OrderStrict, but an entry also waits until its session's agent has finished its turn. Only the
+// opencode deliverer can detect this (OUT-23).
 const (
 	OrderDue    Order = "due"
 	OrderStrict Order = "strict"
@@ -29,15 +29,15 @@ type Action uint8
 const (
 	Rest      Action = iota // nothing is due
 	StartSend               // send an entry
-	Verify                  // find out whether the last send arrived
+	Verify                  // check whether the last send arrived
 )
 
-// Choose returns the next action in a lane at now, and the entry that it applies to (OUT-2, OUT-3).
-// Entries must be the lane's, in the order of acceptance. Unreadable entries are never due. If the
-// action is Rest, the returned entry is empty.
+// Choose returns the next action in a lane at now, and the entry that it applies to (OUT-2, OUT-3). The entries must be
+// the lane's, in the order they were accepted. Unreadable entries are never due. If the action is Rest, the returned
+// entry is empty.
 //
-// A send gives way to the verifications that its text could mislead, even in strict order. So if an entry of the lane
-// is unresolved, all must have their texts.
+// A send waits for any verification that its text could mislead, even in strict order, so if any entry in the lane is
+// unresolved, all entries must include their Text.
 func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Action) {
 	for candidates := entries; ; {
 		e, action := p.firstDue(candidates, order, now)

@@ -10,12 +10,12 @@ import (
 // is being sent or verified at any time. Lanes do not wait for each other.
 type Lane struct{ Workspace, Session string }
 
-// The statuses of an entry.
+// Entry statuses.
 const (
 	StatusPending    = "pending"    // waiting to be sent
-	StatusDelivering = "delivering" // being sent, or the receiver is still deciding about an earlier attempt
+	StatusDelivering = "delivering" // being sent, or an earlier attempt is still pending at the receiver
 	StatusVerifying  = "verifying"  // the outcome of its last send is unknown, and is being verified
-	StatusError      = "error"      // given up, until a person, a sweep or a check resumes it
+	StatusError      = "error"      // not retried until a person, a sweep or a check resumes it
 	StatusParked     = "parked"     // its workspace is parked
 )
 
@@ -35,13 +35,13 @@ const (
 	ReasonRefused      = "refused for good"
 	ReasonUnreachable  = "not reachable too often"
 	ReasonUnverifiable = "unverifiable" // no verification gave a clear answer
-	ReasonNoVerifier   = "no verifier"  // nothing can find out whether the last send arrived
+	ReasonNoVerifier   = "no verifier"  // there is no way to check whether the last send arrived
 )
 
 // Entry is an accepted prompt with its delivery state. Times are in UTC and truncated to
 // milliseconds. A zero time means none.
 type Entry struct {
-	ID              string          `json:"id"` // ob_ and a UUID of version 7
+	ID              string          `json:"id"` // ob_ followed by a version 7 UUID
 	WorkspaceID     string          `json:"workspaceID"`
 	SessionID       string          `json:"sessionID"`
 	ClientMessageID string          `json:"clientMessageID"` // from the client; empty for none
@@ -56,19 +56,19 @@ type Entry struct {
 	Unknown        bool      `json:"unknown,omitempty"`        // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
 	Attempts       int       `json:"attempts"`                 // failed sends since the last retry
 	AttemptNo      int       `json:"attemptNo"`                // the number of the last send; never decreases
-	FailedNo       int       `json:"failedNo,omitempty"`       // number of the last send that has certainly failed
+	FailedNo       int       `json:"failedNo,omitempty"`       // number of the last send that definitely failed
 	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began
 	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
 	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
 	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent, verified or checked before this time; zero means now
-	PriorSince     time.Time `json:"priorSince,omitzero"`      // since when the receiver has been deciding about an earlier attempt
+	PriorSince     time.Time `json:"priorSince,omitzero"`      // when an earlier attempt became pending at the receiver
 	Deliverer      string    `json:"deliverer,omitempty"`      // the Kind of the last send's deliverer
 	PeerID         string    `json:"peerID,omitempty"`         // identifies the last send at the receiver, such as a message id or a process id
 
-	// TurnWaitSince is when a worker first found the entry's session in the turn that the entry waits for. While it
-	// is set, NextAttemptAt is when a worker last found it so, which keeps the entry due (OUT-23.3).
+	// TurnWaitSince is when a worker first found the entry's session in the turn that the entry waits for. While it is
+	// set, NextAttemptAt is when a worker last found the session busy, which keeps the entry due (OUT-23.3).
 	TurnWaitSince time.Time `json:"-"`
-	// SameTextSent says that another prompt with the same text was sent while this one was unresolved. Finding the
+	// SameTextSent indicates that another prompt with the same text was sent while this one was unresolved. Finding the
 	// text at the receiver then proves nothing (OUT-19.5).
 	SameTextSent bool `json:"-"`
 	// Receiver identifies where the last send went, and is empty if that is unknown. It is a hash, because an
@@ -81,16 +81,15 @@ type Entry struct {
 	ParkedFrom  string `json:"parkedFrom,omitempty"`
 	ParkedError string `json:"parkedError,omitempty"`
 
-	// These fields are computed for lists and never stored (OUT-9, OUT-2).
+	// These fields are computed for listings and never stored (OUT-9, OUT-2).
 	BlockedByInFlight bool          `json:"blockedByInFlight,omitempty"`
 	InFlightFor       time.Duration `json:"inFlightFor,omitempty"`
-	StaleLease        bool          `json:"staleLease,omitempty"`      // the lease of its lane has ended, and no worker has taken the lane yet
-	BlockedBy         string        `json:"blockedBy,omitempty"`       // the id of the lane's first entry if the order is strict, or of an equal prompt that is verified first
+	StaleLease        bool          `json:"staleLease,omitempty"`      // the lane's lease expired and no worker has taken over
+	BlockedBy         string        `json:"blockedBy,omitempty"`       // id of the lane's first entry in strict order, or of an identical prompt that is verified first
 	WorkspaceParked   bool          `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
 
-	// These fields are for stores. SendToken is the token of the send's lease while a send runs,
-	// and empty otherwise. Version counts the changes of the row. Seq is the entry's position in
-	// the order of acceptance.
+	// These fields are for stores. SendToken is the token of the send's lease while a send runs, and empty otherwise.
+	// Version counts the changes to the row. Seq is the entry's position in the order of acceptance.
 	SendToken string `json:"-"`
 	Version   int64  `json:"-"`
 	Seq       int64  `json:"-"`
@@ -121,7 +120,7 @@ func (s millisecondTime) MarshalJSON() ([]byte, error) {
 	return time.Time(s).UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000Z"`), nil
 }
 
-// Check returns an error if an entry that a store has read is inconsistent (OUT-12).
+// Check returns an error if an entry read from a store is inconsistent (OUT-12).
 func (e Entry) Check() error {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying, StatusError, StatusParked:
@@ -175,8 +174,8 @@ func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }
 
-// Waits reports whether the entry will be sent or verified once NextAttemptAt has come. For an
-// entry in error, that is the time of its next check; see [Entry.AwaitsCheck].
+// Waits reports whether the entry will be sent or verified once NextAttemptAt is reached. For an entry in error, that
+// is the time of its next check; see [Entry.AwaitsCheck].
 func (e Entry) Waits() bool {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:
@@ -195,8 +194,8 @@ func (e Entry) inDoubt() bool {
 // standby that has been promoted. It may have been sent after that copy was made.
 func (e Entry) fromBackup() bool { return e.Unknown && e.Stage() == StatusPending }
 
-// Due reports whether the entry waits and its time has come. A time further away than LongestDelay
-// must have been stored with a wrong clock, so such an entry is due too.
+// Due reports whether the entry is waiting and its NextAttemptAt has been reached. A time further away than
+// LongestDelay must have been stored with an incorrect clock, so such an entry is due too.
 func (c Config) Due(e Entry, now time.Time) bool {
 	if !e.Waits() {
 		return false

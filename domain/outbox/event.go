@@ -7,47 +7,47 @@ type Event interface{ event() }
 
 // The events.
 type (
-	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may
-	// also repeat an attempt that the receiver was still deciding about or, if the receiver ignores
-	// duplicates, an attempt with an unknown outcome.
+	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may also repeat an
+	// attempt that was still pending at the receiver or, if the receiver ignores duplicates, an attempt with an unknown
+	// outcome.
 	//
-	// Token must not be empty, even if there is only one worker, because it is what marks the entry as
-	// being sent. Without it, the send's outcome is refused as [Late], and the prompt is sent again.
+	// Token must not be empty, even if there is only one worker, because it is what marks the entry as being sent.
+	// Without it, the send's outcome is rejected as [Late], and the prompt is sent again.
 	StageOut struct {
-		Token     string // of the lane's lease; required
+		Token     string // token of the lane's lease; required
 		Deliverer string // kind of the deliverer
 		PeerID    string // identifies this send at the receiver
 		Receiver  string // the route's name for the receiver, such as its address; may be empty
 	}
 	// Settled is the end of a send, with its outcome.
 	Settled struct {
-		Token     string // of the send's lease
+		Token     string // token of the send's lease
 		AttemptNo int    // number of the send
 		Outcome   Outcome
 		Err       string        // the deliverer's error
-		After     time.Duration // pause that the receiver has asked for
-		Ledger    *Ledger       // nil at first; set when the event is repeated after the effect Probe
+		After     time.Duration // delay requested by the receiver
+		Ledger    *Ledger       // initially nil; set when the event is reapplied after a Probe effect
 	}
 	// Recovered reports that a send was interrupted because its worker died.
 	Recovered struct{}
-	// CheckBegun is the start of the check of an entry in error, which [Policy.ChooseCheck] has chosen.
-	// The check ends with Verified or, if it is a send that has succeeded, with Settled.
+	// CheckBegun is the start of a check on an entry in error, as chosen by [Policy.ChooseCheck]. The check ends with
+	// Verified or, if it is a send that succeeded, with Settled.
 	CheckBegun struct {
-		Deliverer string // kind of the deliverer; empty if the check is no send
-		Receiver  string // as in StageOut; also empty if the check is no send
+		Deliverer string // kind of the deliverer; empty if the check is not a send
+		Receiver  string // as in StageOut; also empty if the check is not a send
 	}
 	// Verified is the end of a verification or a check, or the finding that the route has no verifier.
 	Verified struct {
 		Verdict    Verdict
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
-		// Moved says that the route's receiver has changed since the last send, so VerdictAbsent
-		// from the new receiver proves nothing. See [ReceiverChanged].
+		// Moved indicates that the route's receiver has changed since the last send, so VerdictAbsent from the new
+		// receiver proves nothing. See [ReceiverChanged].
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}
-	// Retried is a person's request to send an entry in error again. Without Resend, it is refused
-	// with NeedsConfirmation if the outcome is unknown and nothing can verify it.
+	// Retried is a person's request to send an entry in error again. Without Resend, it is rejected with
+	// NeedsConfirmation if the outcome is unknown and nothing can verify it.
 	Retried struct {
 		Resend bool // send it even if its outcome is unknown
 	}
@@ -85,17 +85,17 @@ const (
 	Finish               // delete the entry and store a delivered record in the same commit, then run the delivered hook
 )
 
-// Refusal is the error of [Policy.Next]. It says why an event does not apply to an entry.
+// Refusal is the error returned by [Policy.Next]. It explains why an event does not apply to an entry.
 type Refusal uint8 //nolint:errname // a set of reasons, not a kind of failure
 
 // The values of Refusal.
 //
 //nolint:errname // they are values of Refusal
 const (
-	WrongState        Refusal = iota + 1 // the event does not fit the entry's status
+	WrongState        Refusal = iota + 1 // the event is not valid for the entry's status
 	Busy                                 // the entry is being sent
 	Late                                 // the result belongs to an earlier send
-	NeedsConfirmation                    // the outcome is unknown, nothing can verify it, and the person has not confirmed to send again
+	NeedsConfirmation                    // the outcome is unknown, nothing can verify it, and no resend was confirmed
 )
 
 func (r Refusal) Error() string {
@@ -112,13 +112,13 @@ func (r Refusal) Error() string {
 	return "refused"
 }
 
-// Policy is what transitions depend on besides the entry: the configuration, and the abilities of
-// the entry's route.
+// Policy is what transitions depend on besides the entry: the configuration, and the capabilities of the entry's route.
 type Policy struct {
 	Config     Config // with all defaults filled in
 	Verifiable bool   // there is a verifier
 	Ledgered   bool   // there is a ledger
 	Idempotent bool   // the receiver ignores entries that it already has
-	// VerifiesByID says that the verifier looks for a prompt's id, so that no equal text can mislead it.
+	// VerifiesByID indicates that the verifier looks for a prompt's id, so that it cannot be misled by another prompt
+	// with the same text.
 	VerifiesByID bool
 }

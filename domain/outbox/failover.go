@@ -24,18 +24,17 @@ func isParkedByFailover(e Entry) bool { return e.Status == StatusParked && e.Rea
 // [DecideAfterFailover] yet. Until then, the entry's NextAttemptAt is the time at which the store noticed the failover.
 func AwaitsFailoverDecision(e Entry) bool { return isParkedByFailover(e) && !e.NextAttemptAt.IsZero() }
 
-// FailoverOutdates reports whether event is the verdict of a verification that began before a failover parked
-// the entry. It must be dropped: a forgotten send may still be running, and storing the entry would
-// hide it from the worker that it awaits.
+// FailoverOutdates reports whether event is the verdict of a verification that began before a failover parked the
+// entry. It must be dropped: a forgotten send may still be running, and storing the entry would hide it from the worker
+// that it is waiting for.
 func FailoverOutdates(e Entry, event Event) bool {
 	_, isVerdict := event.(Verified)
 	return isVerdict && AwaitsFailoverDecision(e)
 }
 
-// DecideAfterFailover returns the next state of an entry that awaits a worker. If its route cannot check it, it
-// stays parked for a person. Otherwise it is due after the length of a lease, because a send whose
-// lease was lost with the old server may run for that long, and a verifier would not find it yet
-// (OUT-19.7).
+// DecideAfterFailover returns the next state of an entry that awaits a worker. If its route cannot check it, it stays
+// parked for a person. Otherwise it is due after one lease duration, because a send whose lease was lost with the old
+// server may run for that long, and a verifier would not find it yet (OUT-19.7).
 func DecideAfterFailover(p Policy, e Entry) Entry {
 	e.TurnWaitSince = time.Time{}
 	if !p.CanPreventRepeats() {
@@ -47,8 +46,8 @@ func DecideAfterFailover(p Policy, e Entry) Entry {
 	return e
 }
 
-// FailedOverWorkspaces returns the sorted workspaces in which only a failover keeps prompts parked. HoldReasons
-// has the reason of each workspace that is parked as a whole.
+// FailedOverWorkspaces returns the sorted workspaces in which only a failover keeps prompts parked. HoldReasons holds
+// the reason of each workspace that is parked as a whole.
 func FailedOverWorkspaces(entries []Entry, holdReasons map[string]string) (workspaces []string) {
 	for workspace, reason := range holdReasons {
 		if reason == ReasonFailover {
@@ -64,8 +63,8 @@ func FailedOverWorkspaces(entries []Entry, holdReasons map[string]string) (works
 	return slices.Compact(workspaces)
 }
 
-// MayUnparkAfterFailover reports whether a worker may unpark a workspace that release 0.4.0 has parked. It waits
-// for the same reason as [DecideAfterFailover].
+// MayUnparkAfterFailover reports whether a worker may unpark a workspace that release 0.4.0 parked. It waits for the
+// same reason as [DecideAfterFailover].
 func MayUnparkAfterFailover(p Policy, hold Hold, now time.Time) bool {
 	leasesHaveEnded := !now.Before(hold.Since.Add(p.Config.LeaseTTL))
 	return hold.Reason == ReasonFailover && p.CanPreventRepeats() && leasesHaveEnded

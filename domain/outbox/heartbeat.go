@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// The store keeps the signs of life of workers among its figures, as Unix milliseconds (OUT-22.12).
+// The store keeps worker heartbeats among its figures, as Unix milliseconds (OUT-22.12).
 const (
-	// HeartbeatFigure is the name of the last heartbeat of any worker, even one that has exited since.
+	// HeartbeatFigure is the name of the last heartbeat of any worker, even one that has since exited.
 	HeartbeatFigure = "loop_ms"
 
 	exitFigure = "exit_ms"  // the last clean exit of any worker
@@ -19,7 +19,8 @@ const (
 const HeartbeatSlots = 256
 
 // HeartbeatSlot is a figure that holds one worker's last heartbeat until it exits, so that its exit does not hide the
-// others. Each worker picks a slot at random. If two share one, the exit of one hides the other until its next heartbeat.
+// others. Each worker picks a slot at random. If two share one, the exit of one hides the other until the other's next
+// heartbeat.
 type HeartbeatSlot int
 
 func (s HeartbeatSlot) figure() string { return slotPrefix + strconv.Itoa(int(s)) }

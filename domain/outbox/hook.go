@@ -2,15 +2,15 @@ package outbox
 
 import "time"
 
-// FailedHook describes a delivered entry whose hook has failed, and has not succeeded since.
+// FailedHook describes a delivered entry whose hook has failed and has not succeeded since.
 type FailedHook struct {
 	EntryID     string
 	Workspace   string
 	DeliveredAt time.Time
-	Error       string // of the last run that has ended
+	Error       string // error from the last completed run
 }
 
-// MaxFailedHooks is how many failed hooks a report reads, so that its cost stays flat (OUT-7.14).
+// MaxFailedHooks is the maximum number of failed hooks that a report reads, which bounds its cost (OUT-7.14).
 const MaxFailedHooks = 1000
 
 // HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed. The
@@ -26,13 +26,12 @@ func (c Config) HookTakeoverDelay() time.Duration { return c.HookLength() / 3 }
 // failed hook, or extend a claim on one.
 func (c Config) LongestHookDelay() time.Duration { return max(c.MaxBackoff, c.HookLength()) }
 
-// HookDue reports whether the time has come to run an entry's delivered hook. owner is the worker
-// that has claimed the hook, and until is the end of that claim. If owner is empty, until is the
-// time of the next run.
+// HookDue reports whether an entry's delivered hook is due to run. owner is the worker that has claimed the hook, and
+// until is the end of that claim. If owner is empty, until is the time of the next run.
 //
-// If until is further away than a worker could have set it, the clock has gone back, and the hook
-// is due too. For an unclaimed hook, that bound is LongestHookDelay. For a claim it is at least
-// LongestDelay, because the owner may have another Config.
+// If until is further away than a worker could have set it, the clock has been set back, and the hook also counts as
+// due. For an unclaimed hook, that bound is LongestHookDelay. For a claim it is at least LongestDelay, because the
+// owner may have a different Config.
 func (c Config) HookDue(owner string, until, now time.Time) bool {
 	longest := c.LongestHookDelay()
 	if owner != "" {
@@ -41,10 +40,9 @@ func (c Config) HookDue(owner string, until, now time.Time) bool {
 	return !until.After(now) || until.After(now.Add(longest))
 }
 
-// ObserveHook is [Config.Observe] for the claim on an unfinished hook. It returns the updated
-// observation. Free reports whether the hook may be run: it is due, and no worker has renewed a
-// claim on it for HookTakeoverDelay. Thus a clock jump never lets two workers run it at once
-// (OUT-7).
+// ObserveHook is like [Config.Observe], for the claim on an unfinished hook. It returns the updated observation. Free
+// reports whether the hook may be run: it is due, and no worker has renewed a claim on it for HookTakeoverDelay. Thus a
+// clock jump never lets two workers run it at once (OUT-7).
 func (c Config) ObserveHook(before Observation, owner string, until, now time.Time, elapsed time.Duration) (after Observation, free bool) {
 	// A claim does not count its renewals, but each one changes until.
 	after = Observation{Token: owner, Renewals: until.UnixMilli(), Since: elapsed}

@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// HookRouteLife is how long after its worker has last run a route stays among the [HookRoutes].
+	// HookRouteLife is how long a route stays in [HookRoutes] after its worker last ran.
 	HookRouteLife = 7 * 24 * time.Hour
 
 	hookRouteRenewal = time.Hour // how often a running worker stores its routes again
 )
 
 // HookRoutes are the routes of the workers that have a delivered hook. A worker without one leaves the hooks of those
-// workspaces for them (OUT-7.11). The keys are workspace patterns, and each value is the Unix second at which it expires.
+// workspaces for them (OUT-7.11). The keys are workspace patterns, and each value is the Unix time at which it expires.
 type HookRoutes map[string]int64
 
 // Match reports whether a worker with a hook serves a workspace.
@@ -36,15 +36,15 @@ func (h HookRoutes) Cover(pattern string, now time.Time) bool {
 	return isLive("") || isLive("*") || isLive(pattern) || isOneName && h.Match(pattern, now)
 }
 
-// NeedRenewal reports whether a worker with these patterns should store them. An expiry that is too far away was
-// stored with a wrong clock.
+// NeedRenewal reports whether a worker with these patterns should store them. An expiry that is too far in the future
+// was stored with an incorrect clock.
 func (h HookRoutes) NeedRenewal(patterns []string, now time.Time) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		return now.Add(HookRouteLife).Sub(time.Unix(h[pattern], 0)).Abs() >= hookRouteRenewal
 	})
 }
 
-// Renew returns the routes with a full life for each of the patterns, and without those that have expired.
+// Renew returns the routes with a full lifetime for each of the patterns and with expired routes removed.
 func (h HookRoutes) Renew(patterns []string, now time.Time) HookRoutes {
 	next := HookRoutes{}
 	maps.Copy(next, h)
@@ -66,7 +66,7 @@ func MatchesWorkspace(pattern, workspace string) bool {
 	return ok && err == nil
 }
 
-// WorkspacePrefix returns the text with which every workspace begins that a route's glob pattern matches.
+// WorkspacePrefix returns the prefix shared by every workspace that matches a route's glob pattern.
 func WorkspacePrefix(pattern string) string {
 	if end := strings.IndexAny(pattern, `*?[\`); end >= 0 {
 		return pattern[:end]

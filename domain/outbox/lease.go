@@ -6,32 +6,31 @@ import "time"
 // write even after Until, as long as no other worker has taken the lane.
 type Lease struct {
 	Token    string // random, never used twice
-	Owner    string // name of the worker, for people
+	Owner    string // name of the worker, for display
 	Acquired time.Time
 	Until    time.Time
 	Length   time.Duration // the time from a renewal to Until; other workers derive TakeoverDelay from it
 	Renewals int64
-	EntryID  string // of the entry that is being sent or verified
+	EntryID  string // id of the entry being sent or verified
 }
 
-// Expired reports whether the lease has ended by the wall clock. A lease also counts as expired if
-// its Until is more than its Length away. The clock has then gone back, and a dead worker must not
-// keep its lane until the clock catches up. Expiry alone does not free a lane; see
-// [Config.Observe].
+// Expired reports whether the lease has expired according to the wall clock. A lease also counts as expired if its
+// Until is more than its Length in the future. In that case the clock has been set back, and a dead worker must not
+// keep its lane until the clock catches up. Expiry alone does not free a lane; see [Config.Observe].
 func (l Lease) Expired(now time.Time) bool {
 	return !now.Before(l.Until) || l.Until.Sub(now) > l.Length
 }
 
-// Observation is the state in which a worker has last seen another worker's lease.
+// Observation is the state in which a worker last saw another worker's lease.
 type Observation struct {
 	Token    string
 	Renewals int64
 	Since    time.Duration // when this state was first seen, on the observer's monotonic clock
 }
 
-// TakeoverDelay is how long a lease must stay unchanged before another worker may take its lane. A
-// live owner renews within a third of the lease's length. The length comes from the lease, because
-// its owner may have another LeaseTTL; LeaseTTL is only the fallback.
+// TakeoverDelay is how long a lease must stay unchanged before another worker may take its lane. A live owner renews
+// within a third of the lease's length. The length comes from the lease, because its owner may have a different
+// LeaseTTL; LeaseTTL is only the fallback.
 func (c Config) TakeoverDelay(l Lease) time.Duration {
 	if l.Length <= 0 {
 		return c.LeaseTTL / 3

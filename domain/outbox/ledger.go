@@ -4,7 +4,7 @@ import "strings"
 
 // The states in which a receiver's ledger can report an attempt.
 const (
-	LedgerStateLedgered  = "LEDGER_STATE_LEDGERED"   // the receiver has the prompt and is still deciding
+	LedgerStateLedgered  = "LEDGER_STATE_LEDGERED"   // the receiver has the prompt but has not decided yet
 	LedgerStateAdmitted  = "LEDGER_STATE_ADMITTED"   // the receiver has accepted the prompt
 	LedgerStatePromoted  = "LEDGER_STATE_PROMOTED"   // counts as admitted
 	LedgerStateTurnEnded = "LEDGER_STATE_TURN_ENDED" // counts as admitted
@@ -63,8 +63,8 @@ func (l Ledger) notDelivered() bool { return l.Last.notDelivered() && l.Next.not
 // undecided reports whether the receiver is still deciding about one of the two attempts.
 func (l Ledger) undecided() bool { return l.Last.undecided() || l.Next.undecided() }
 
-// Indeterminate reports whether a failed query leaves it open whether the receiver has the entry. A
-// failed query about Next does not matter if Last was admitted.
+// Indeterminate reports whether a failed query leaves it uncertain whether the receiver has the entry. A failed query
+// about Next does not matter if Last was admitted.
 func (l Ledger) Indeterminate() bool {
 	return l.Last.Failed || !l.Last.admitted() && l.Next.Failed
 }

@@ -16,15 +16,15 @@ func NewLoad(workers int) *Load {
 	return &Load{ceiling: max(MaxInFlight, lanesPerWorker*workers), workspaces: map[string]int{}, routes: map[string]int{}}
 }
 
-// Ceiling returns the most lanes that the worker serves at once, including slow ones (OUT-3.2).
+// Ceiling returns the maximum number of lanes that the worker serves concurrently, including slow ones (OUT-3.2).
 func (l *Load) Ceiling() int { return l.ceiling }
 
 // Free returns how many lanes are left below the ceiling.
 func (l *Load) Free() int { return l.ceiling - l.total }
 
-// Admits reports whether the worker may take another lane of a workspace and route. Each of them must
-// have fewer than three times as many as are free. So a receiver that hangs gets at most three quarters
-// of the ceiling (OUT-3.6). An empty route has no such limit.
+// Admits reports whether the worker may take another lane of a workspace and route. The workspace and the route must
+// each have fewer than three times as many lanes as are free, so a receiver that hangs can occupy at most three
+// quarters of the ceiling (OUT-3.6). An empty route has no such limit.
 func (l *Load) Admits(workspace, route string) bool {
 	limit := 3 * l.Free()
 	return l.workspaces[workspace] < limit && (route == "" || l.routes[route] < limit)

@@ -5,27 +5,27 @@ import (
 	"time"
 )
 
-// State says what has become of a prompt, as far as its client cares.
+// State describes what happened to a prompt, from the client's point of view.
 type State string
 
 // The values of State.
 const (
-	StateWaiting   State = "waiting"       // it is still in the outbox, in any status
+	StateWaiting   State = "waiting"       // still in the outbox, in any status
 	StateDelivered State = StatusDelivered // its receiver has it
-	StateDismissed State = StatusDismissed // it was deleted from the outbox
-	StateUnknown   State = "unknown"       // it was never accepted, or has been forgotten
+	StateDismissed State = StatusDismissed // deleted from the outbox
+	StateUnknown   State = "unknown"       // never accepted, or no longer remembered
 )
 
-// Fate is what the outbox knows about a client message id. Only State is set for an unknown one.
+// Fate is what the outbox knows about a client message id. Only State is set for an unknown id.
 type Fate struct {
 	State      State     `json:"state"`
-	ID         string    `json:"id,omitempty"` // of the entry
+	ID         string    `json:"id,omitempty"` // the entry's id
 	AcceptedAt time.Time `json:"acceptedAt,omitzero"`
 	EndedAt    time.Time `json:"endedAt,omitzero"` // when it was delivered or dismissed
 	Entry      *Entry    `json:"entry,omitempty"`  // nil unless it is waiting; StatusError means that it waits for a person
 }
 
-// Fate returns what has become of the record's prompt (OUT-9.4). lane must have the entries of the same snapshot,
+// Fate returns what happened to the record's prompt (OUT-9.4). lane must hold the entries from the same snapshot,
 // unless Final is set.
 func (d Dedupe) Fate(lane []Entry) Fate {
 	fate := Fate{State: State(d.Final), ID: d.EntryID, AcceptedAt: d.AcceptedAt, EndedAt: d.EndedAt}

@@ -2,7 +2,7 @@ package outbox
 
 import "strings"
 
-// These sentences tell people about an entry's fields. They are never stored, and no rule reads them.
+// These messages explain an entry's fields to users. They are never stored, and no rule reads them.
 const (
 	// ReasonInTurn is shown as the Reason of a pending entry that waits for its agent's turn to end.
 	ReasonInTurn = "the agent has not finished its turn"
@@ -12,9 +12,9 @@ const (
 	longTurnNote = "the agent's turn has lasted at least an hour"
 )
 
-// WithNotes returns a stored entry as lists and callbacks show it. Its Reason and its errors then also say that it
-// waits for a turn, that this wait is long, and that an equal prompt was sent. Do not store the result, and do not
-// call WithNotes on it again.
+// WithNotes returns a stored entry as it appears in listings and callbacks. Where applicable, its Reason and errors
+// also note that it is waiting for a turn, that the wait has been long, and that an identical prompt was sent. Do not
+// store the result, and do not call WithNotes on it again.
 func (e Entry) WithNotes() Entry {
 	if e.Status == StatusUnreadable {
 		return e

@@ -14,12 +14,12 @@ type Outcome uint8
 // The values of Outcome. A deliverer chooses one by marking its error, that is, by wrapping it in
 // one of the error types below. An unmarked error is Definitive.
 const (
-	Definitive       Outcome = iota // certainly not delivered; can be sent again
+	Definitive       Outcome = iota // definitely not delivered; can be sent again
 	Delivered                       // the receiver has it
-	UnknownOutcome                  // the receiver may have it or not
-	PriorPending                    // nothing was sent, because the receiver is still deciding about an earlier attempt
-	TransientOutcome                // certainly not delivered, because the receiver is not available
-	PointlessOutcome                // certainly not delivered, and the receiver would refuse it again
+	UnknownOutcome                  // the receiver may or may not have it
+	PriorPending                    // nothing was sent, because an earlier attempt is still pending at the receiver
+	TransientOutcome                // definitely not delivered, because the receiver is unavailable
+	PointlessOutcome                // definitely not delivered, and the receiver would reject it again
 )
 
 // AmbiguousError marks a send whose outcome is unknown: the receiver may or may not have the entry.
@@ -30,7 +30,7 @@ func (e *AmbiguousError) Error() string { return messageOr(e.Err, "the outcome i
 // Unwrap returns the cause.
 func (e *AmbiguousError) Unwrap() error { return e.Err }
 
-// Ambiguous marks err as an AmbiguousError. It returns nil for nil, which means delivered.
+// Ambiguous marks err as an AmbiguousError. If err is nil, it returns nil, which means delivered.
 func Ambiguous(err error) error {
 	if err == nil {
 		return nil
@@ -38,8 +38,7 @@ func Ambiguous(err error) error {
 	return &AmbiguousError{err}
 }
 
-// TransientDeliveryError says that the entry was not delivered because the receiver is
-// not available.
+// TransientDeliveryError indicates that the entry was not delivered because the receiver is not available.
 type TransientDeliveryError struct{ Err error }
 
 func (e *TransientDeliveryError) Error() string { return messageOr(e.Err, "could not be sent now") }
@@ -47,8 +46,7 @@ func (e *TransientDeliveryError) Error() string { return messageOr(e.Err, "could
 // Unwrap returns the cause.
 func (e *TransientDeliveryError) Unwrap() error { return e.Err }
 
-// Transient marks err as a TransientDeliveryError. It returns nil for nil, which means
-// delivered.
+// Transient marks err as a TransientDeliveryError. If err is nil, it returns nil, which means delivered.
 func Transient(err error) error {
 	if err == nil {
 		return nil
@@ -56,8 +54,7 @@ func Transient(err error) error {
 	return &TransientDeliveryError{err}
 }
 
-// PriorAttemptPendingError says that nothing was sent, because the receiver is still deciding about
-// an earlier attempt.
+// PriorAttemptPendingError indicates that nothing was sent because an earlier attempt is still pending at the receiver.
 type PriorAttemptPendingError struct{ Err error }
 
 func (e *PriorAttemptPendingError) Error() string {
@@ -70,14 +67,14 @@ func (e *PriorAttemptPendingError) Unwrap() error { return e.Err }
 // PriorAttemptPending marks err as a PriorAttemptPendingError.
 func PriorAttemptPending(err error) error { return &PriorAttemptPendingError{err} }
 
-// PointlessError marks a permanent refusal: the receiver would refuse the entry every time.
+// PointlessError marks a permanent failure: the receiver would reject the entry every time.
 type PointlessError = domain.PointlessError
 
 // Pointless marks err as a PointlessError.
 func Pointless(err error) error { return &PointlessError{Err: err} }
 
-// RetryAfterError carries the pause before the next send, which is capped at MaxRetryAfter. Without another mark,
-// it counts as a TransientDeliveryError.
+// RetryAfterError carries the delay before the next send, which is capped at MaxRetryAfter. Without another mark, it
+// counts as a TransientDeliveryError.
 type RetryAfterError = domain.RetryAfterError
 
 // RetryAfter marks err as a RetryAfterError.
@@ -92,16 +89,15 @@ func messageOr(err error, otherwise string) string {
 	return err.Error()
 }
 
-// ErrLeaseLost says that another worker has taken the lane.
+// ErrLeaseLost indicates that another worker has taken the lane.
 var ErrLeaseLost = errors.New("the lease of the lane is lost")
 
-// ErrCapped says that a lane is full.
+// ErrCapped indicates that a lane is full.
 var ErrCapped = errors.New("session outbox is full")
 
-// OutcomeOf returns the outcome that a deliverer's error stands for, and the pause that the
-// receiver has asked for, at most MaxRetryAfter. If an error has several marks, the one that is
-// least likely to cause a duplicate wins. Context errors get no special treatment: if a context has
-// ended the send, mark the error as ambiguous first.
+// OutcomeOf returns the outcome that a deliverer's error stands for, and the delay that the receiver requested, capped
+// at MaxRetryAfter. If an error has several marks, the one that is least likely to cause a duplicate wins. Context
+// errors get no special treatment: if a context interrupted the send, mark the error as ambiguous first.
 func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	if err == nil {
 		return Delivered, 0
@@ -124,8 +120,8 @@ func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	return Definitive, 0
 }
 
-// TellsOfArrival reports whether a deliverer's result says what has become of the send. A ParkError or a
-// PostponeError only says what to do next, so it cannot vouch for a send that was interrupted (OUT-15.18).
+// TellsOfArrival reports whether a deliverer's result indicates whether the prompt arrived. A ParkError or a
+// PostponeError only says what to do next, so it cannot confirm the outcome of a send that was interrupted (OUT-15.18).
 func TellsOfArrival(err error) bool {
 	return err == nil || has[*AmbiguousError](err) || has[*PriorAttemptPendingError](err) ||
 		has[*TransientDeliveryError](err) || has[*PointlessError](err) || has[*RetryAfterError](err)
@@ -141,7 +137,7 @@ type Verdict int
 
 // The values of Verdict.
 const (
-	VerdictInconclusive Verdict = iota // nothing is proved
+	VerdictInconclusive Verdict = iota // nothing was proven either way
 	VerdictDelivered                   // the receiver has the entry
 	VerdictAbsent                      // the receiver does not have it, and will not get it from that send
 )
@@ -159,8 +155,8 @@ func (v Verdict) String() string {
 // MaxErrorBytes is the maximum length of LastError.
 const MaxErrorBytes = 1 << 10
 
-// ClipError turns an error message into a value that can be stored: one line of at most MaxErrorBytes,
-// with hidden characters escaped. It never cuts inside a character or an escape.
+// ClipError turns an error message into a value that can be stored: one line of at most MaxErrorBytes, with hidden
+// characters escaped. It never truncates in the middle of a character or an escape sequence.
 func ClipError(text string) string {
 	var b strings.Builder
 	for _, r := range text {

@@ -35,7 +35,7 @@ func MarkSameTexts(e Entry, lane []Entry) (marked []Entry) {
 // mayCompareTexts reports whether the route has a verifier that an equal text could mislead.
 func (p Policy) mayCompareTexts() bool { return p.Verifiable && !p.VerifiesByID }
 
-// BlockerOf returns the id of an entry of the lane that must be verified before e is sent, or "".
+// BlockerOf returns the id of an entry in the lane that must be verified before e is sent, or "".
 func (p Policy) BlockerOf(e Entry, lane []Entry) string {
 	for _, other := range lane {
 		if p.awaitsVerifier(other) && wouldPassFor(e, other) {

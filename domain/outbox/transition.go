@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// Next applies an event to an entry at the time now. It returns the new state of the entry, and
-// what the worker must do with it. An error is always a [Refusal], and means that nothing changes.
-// Every event is refused for an unreadable entry (OUT-12). Next leaves Version alone, because
-// stores increment it.
+// Next applies an event to an entry at the time now. It returns the new state of the entry, and what the worker must do
+// with it. An error is always a [Refusal], and means that nothing changes. Every event is rejected for an unreadable
+// entry (OUT-12). Next leaves Version alone, because stores increment it.
 //
 // An entry keeps SameTextSent while it is unresolved. If a verifier that may compare texts finds such an entry,
 // only a ledger or a person can decide.

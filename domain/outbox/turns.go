@@ -12,8 +12,8 @@ const renewalInterval = time.Minute
 // one that may have arrived, and so may be the cause of the running turn.
 func BeginsTurn(e Entry) bool { return e.Status == StatusPending }
 
-// MarkBusy returns a pending entry with the record that its session is in a turn. The server has answered,
-// so an earlier outage is forgotten. The wait begins with the first mark, or again if the clock has gone back.
+// MarkBusy returns a pending entry marked to show that its session is in a turn. The server responded, so any earlier
+// outage is cleared. The wait begins with the first mark, and restarts if the clock is set back.
 func MarkBusy(e Entry, now time.Time) Entry {
 	if e.TurnWaitSince.IsZero() || e.TurnWaitSince.After(now) {
 		e.TurnWaitSince = now
@@ -26,7 +26,7 @@ func MarkBusy(e Entry, now time.Time) Entry {
 	return e
 }
 
-// HasTurnMark reports whether an entry is pending, and its session was in a turn when a worker last asked.
+// HasTurnMark reports whether an entry is pending, and its session was in a turn when a worker last checked.
 func HasTurnMark(e Entry) bool { return e.Status == StatusPending && !e.TurnWaitSince.IsZero() }
 
 // IsLongTurn reports whether an entry had waited for longTurnTime when a worker last marked it (OUT-23.7).
@@ -34,10 +34,10 @@ func IsLongTurn(e Entry) bool {
 	return !e.TurnWaitSince.IsZero() && e.NextAttemptAt.Sub(e.TurnWaitSince) >= longTurnTime
 }
 
-// NeedsTurnMark reports whether a worker that finds an entry's session in a turn must store that.
+// NeedsTurnMark reports whether a worker that finds an entry's session in a turn must store that fact.
 func NeedsTurnMark(e Entry, now time.Time) bool { return !isMarkedWithin(e, renewalInterval, now) }
 
-// AwaitsTurn reports whether a worker with the given tick has lately found an entry's session in a turn.
+// AwaitsTurn reports whether a worker with the given tick has recently found an entry's session in a turn.
 func AwaitsTurn(e Entry, tick time.Duration, now time.Time) bool {
 	return isMarkedWithin(e, 2*(renewalInterval+tick), now)
 }

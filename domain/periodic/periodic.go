@@ -23,18 +23,18 @@ const (
 // Schedule returns the time of the first run after t, or the zero time if there is none.
 type Schedule func(t time.Time) time.Time
 
-// Progress is what the replicas share about a periodic job. It is zero before the first of them starts.
+// Progress is the state of a periodic job that replicas share. It is zero before the first of them starts.
 type Progress struct {
-	Due         int64 `json:"due"`          // of the next run; 0 if there is none
-	PublishedAt int64 `json:"published_at"` // when the last run was published; 0 if none was
+	Due         int64 `json:"due"`          // time of the next run; 0 if there is none
+	PublishedAt int64 `json:"published_at"` // when the last run was published, or 0 if never
 }
 
 // Plan is what a replica must do now.
 type Plan struct {
 	Progress      // to store
 	IsDue    bool // the run that was due must be published together with it
-	// StalledAt is a time for which the schedule gave no later run, so that it was asked about later
-	// times. It is 0 if there was none.
+	// StalledAt is a time for which the schedule returned no later run, so that later times had to be tried. It is 0 if
+	// there was none.
 	StalledAt int64
 }
 

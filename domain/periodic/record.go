@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// StatePrefix and the ID of a periodic job make the name of the state that holds its [Record].
+// StatePrefix followed by the ID of a periodic job is the name of the state that holds its [Record].
 const StatePrefix = "tundish-periodic/"
 
-// ID identifies the periodic job with a queue and a key. It has 32 hexadecimal digits.
+// ID identifies the periodic job with the given queue and key. It has 32 hexadecimal digits.
 func ID(queue, key string) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(queue+"\n"+key)))
 }
@@ -30,8 +30,8 @@ const (
 	listedSilence = 30 * 24 * 60 * 60
 )
 
-// Record is all that is stored about a periodic job. Up to 0.14.0 that was only the Progress, so the other fields
-// are zero until the job's next call.
+// Record holds everything that is stored about a periodic job. Up to 0.14.0 that was only the Progress, so the other
+// fields are zero until the job's next call.
 type Record struct {
 	Queue string `json:"queue,omitempty"`
 	Key   string `json:"key,omitempty"`

@@ -1,7 +1,6 @@
-// Package quote marks text that other people wrote, so that the reader of a mail can distinguish it
-// from tundish's own words (WATCH-7.4). It does not search for particular words. Whatever a log, a
-// review or a name says, [Lines] prefixes each of its lines, and [Name] puts it in quotes unless it
-// has a harmless form.
+// Package quote marks text that other people wrote, so that the reader of a message can distinguish it from tundish's
+// own words (WATCH-7.4). It does not search for particular words. Regardless of what a log, review or name contains,
+// [Lines] prefixes each of its lines, and [Name] puts it in quotes unless it has a harmless form.
 //
 // No guide shows this package, so any release may change it.
 package quote
@@ -24,9 +23,9 @@ const (
 	maxAddress = 450
 )
 
-// Lines returns text as quoted lines to append to a mail. Each line is preceded by a newline and
-// [Mark]. Terminal sequences and hidden characters are removed first, because they could break a
-// line or hide a mark. An empty text gives "". The result is safe to cut at any point.
+// Lines returns text as quoted lines to append to a message. Each line is preceded by a newline and [Mark]. Terminal
+// sequences and hidden characters are removed first, because they could break a line or hide a mark. An empty text
+// yields "". The result is safe to truncate at any point.
 func Lines(text string) string {
 	if text == "" {
 		return ""
@@ -59,8 +58,8 @@ func Address(url string) string {
 	return Phrase(url)
 }
 
-// Phrase returns text on one line and in double quotes, with the escapes of Go. A long text is
-// shortened within the quotes, so that it leaves room for the rest of its sentence.
+// Phrase returns text on one line and in double quotes, with Go escapes. A long text is shortened within the quotes, so
+// that it leaves room for the rest of its sentence.
 func Phrase(text string) string {
 	phrase := strconv.Quote(text)
 	for size := maxPhrase; len(phrase) > maxPhrase; size-- {
@@ -69,8 +68,8 @@ func Phrase(text string) string {
 	return phrase
 }
 
-// Shorten returns a text of at most size bytes unchanged. It cuts a longer one to that size, at the
-// end of a character, and adds an ellipsis.
+// Shorten returns a text of at most size bytes unchanged. It truncates a longer text to that size, on a character
+// boundary, and adds an ellipsis.
 func Shorten(text string, size int) string {
 	if len(text) <= size {
 		return text

@@ -10,9 +10,9 @@ import (
 type Bounds struct {
 	MaxAge int64 // in seconds; 0 for no limit
 	Room   int64 // with more items than this, the queue is full
-	Keep   int64 // the number of items to which a full queue is cut, besides the spared ones
-	// WhileYoung has the remembered limits that keep more items than Keep, but only up to an age. Their
-	// MaxItems is never 0.
+	Keep   int64 // the number of items that a full queue is trimmed to, not counting spared ones
+	// WhileYoung holds the remembered limits that keep more items than Keep, but only up to an age. Their MaxItems is
+	// never 0.
 	WhileYoung inbox.HeldLimits
 	From       Step // where the removal continues
 	Sparing    bool // see [Trim.Sparing]

@@ -2,18 +2,18 @@ package retention
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Cause says why the oldest items of a queue are gone.
+// Cause explains why the oldest items of a queue are gone.
 type Cause uint8
 
 // The values of Cause.
 const (
-	NotByLimit   Cause = iota // they were purged or cancelled, or have expired
+	NotByLimit   Cause = iota // they were purged or canceled, or have expired
 	PerhapsByAge              // the age limit may have removed them, but so may a purge
 	ByCount
 )
 
 // CauseOfRemoval returns why the oldest items of a queue that now has count items are gone. A count limit leaves its
-// queue full, so it has not removed them from one that has room (PUB-3.16).
+// queue full, so it cannot be the cause if the queue has room (PUB-3.16).
 func CauseOfRemoval(limits []inbox.Retention, count int64) Cause {
 	cause := NotByLimit
 	for _, limit := range limits {

@@ -1,8 +1,7 @@
-// Package retention decides which items a publish removes from its queue. It builds on the public
-// rules in domain/inbox, and adds three more. It respects the higher limits that other
-// configurations, called owners, have left in the database (RET-5). It spares, that is, keeps, dead
-// letters and waiting jobs that are over the count limit (RET-6). And it applies the default limit
-// in steps, instead of at every publish (RET-7).
+// Package retention decides which items a publish removes from its queue. It builds on the public rules in domain/inbox
+// and adds three more. It respects the higher limits that other configurations, called owners, have left in the
+// database (RET-5). It spares (keeps) dead letters and waiting jobs that are over the count limit (RET-6). Finally, it
+// applies the default limit in steps rather than on every publish (RET-7).
 //
 // No guide shows this package, so any release may change it.
 //

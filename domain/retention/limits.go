@@ -2,15 +2,14 @@ package retention
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Limits are a publisher's limits for a queue, and the way in which they are applied.
+// Limits are a publisher's limits for a queue, and how they are applied.
 type Limits struct {
 	inbox.Retention
 	// ByDefault reports that the limits equal the default, and that the user is not known to have
 	// configured them.
 	ByDefault bool
-	// InSteps reports that the limits equal the default, and that the user has certainly not
-	// configured them. Only then may excess items be removed in occasional steps, instead of at
-	// every publish (RET-7).
+	// InSteps reports that the limits equal the default, and that the user is known not to have configured them. Only
+	// then may excess items be removed in occasional steps rather than on every publish (RET-7).
 	InSteps bool
 	// Sparing reports that ByDefault is set, or that the limits keep more than the default. The
 	// count limit then keeps dead letters and waiting jobs, and removes the items around them

@@ -18,8 +18,8 @@ func Positions(readers []inbox.QueueReader) (positions []int64) {
 	return slices.Compact(positions)
 }
 
-// MovePositions updates the readers in place after items were removed (RET-2). moved maps old
-// positions to new ones. Positions that it lacks stay.
+// MovePositions updates the readers in place after items were removed (RET-2). moved maps old positions to new ones.
+// Positions that are not in the map are unchanged.
 func MovePositions(readers []inbox.QueueReader, moved map[int64]int64) {
 	for i := range readers {
 		sub := &readers[i].Subscription

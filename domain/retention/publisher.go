@@ -10,21 +10,21 @@ import (
 // A message that is scheduled, or published in the application's transaction, becomes an item in
 // whichever process comes next. Its publisher leaves its limits in the store for that process (RET-8).
 
-// PublisherSeconds is how long the limits that a publisher has left stay valid. They must end, or a
-// release of the program that is long gone would still remove items.
+// PublisherSeconds is how long the limits recorded by a publisher stay valid. They must expire, or the limits of a
+// long-retired version of the program would keep removing items.
 const PublisherSeconds = 60 * 60
 
-// Publisher has the limits that a publisher has left for a queue. The zero value means that none has.
+// Publisher holds the limits that a publisher recorded for a queue. The zero value means that none are recorded.
 type Publisher struct {
 	inbox.HeldLimit
-	Until int64 `json:"-"` // the Unix second at which they end
+	Until int64 `json:"-"` // the Unix time at which they expire
 }
 
-// Exists reports whether a publisher has left limits.
+// Exists reports whether a publisher has recorded limits.
 func (p Publisher) Exists() bool { return p.Until != 0 }
 
-// After returns what must be stored once owner has published with the limits own. That is p itself if
-// nothing needs to be written. The default limits are not left, so that those of a worker apply then.
+// After returns what must be stored once owner has published with the limits own. It returns p itself if nothing needs
+// to be written. The default limits are not recorded, so that a worker's limits apply in that case.
 func (p Publisher) After(owner string, own Limits, now int64) Publisher {
 	const renewAfter = PublisherSeconds / 6
 	isCurrent := p.Retention() == own.Retention && p.Until > now+PublisherSeconds-renewAfter
@@ -37,9 +37,8 @@ func (p Publisher) After(owner string, own Limits, now int64) Publisher {
 	return Publisher{inbox.HeldLimit{Owner: owner, MaxItems: own.MaxItems, MaxAge: own.MaxAge}, now + PublisherSeconds}
 }
 
-// LimitsFor returns the limits of a process that only stores the messages of others. own are its own
-// limits. They apply only if the publisher's are unknown, and even then they remove nothing that a
-// remembered limit keeps.
+// LimitsFor returns the limits of a process that only stores other publishers' messages. Its own limits, own, apply
+// only if the publisher's are unknown, and even then they remove nothing that a remembered limit keeps.
 func (p Publisher) LimitsFor(own Limits, remembered inbox.HeldLimits) Limits {
 	if p.Exists() {
 		return explicitLimits(p.Retention())
@@ -73,10 +72,9 @@ func Displaces(before, after inbox.HeldLimits) bool {
 	return !slices.ContainsFunc(before, func(l inbox.HeldLimit) bool { return l.Owner == newest.Owner })
 }
 
-// EarlierOwners returns the owners whose higher count limits apply in place of the publisher's own, and
-// that differ from owner only in the name of the machine, as its earlier containers do. A publisher
-// without a limit of its own may mean to leave that to others, so it hears of them only once they keep
-// more items than it would (RET-5.7).
+// EarlierOwners returns the owners whose higher count limits apply in place of the publisher's own, and that differ
+// from owner only in the host name, as the publisher's earlier containers do. A publisher without a limit of its own
+// may mean to leave that to others, so it is told about them only once they keep more items than it would (RET-5.7).
 func (t Trim) EarlierOwners(owner string) (earlier []string) {
 	if t.Limits.ByDefault && t.Limits.Excess(t.Count) == 0 {
 		return nil

@@ -6,15 +6,15 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PostgreSQL's function tundish_trim_queue repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them
-// together.
+// The PostgreSQL function tundish_trim_queue duplicates [SplitOldest], [Spared.ValidAt] and [Spared.With], so change
+// them together.
 const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for this long is spared
 	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for this long
-	SparedRecordSeconds = 24 * 60 * 60     // the longest life of a [Spared] record
+	SparedRecordSeconds = 24 * 60 * 60     // the maximum lifetime of a [Spared] record
 	SparedSlack         = 1000             // items; a small record is not worth renewing
 
-	// SparedPrefix and a queue name the state that stores its [Spared] record.
+	// SparedPrefix followed by a queue name is the name of the state that stores its [Spared] record.
 	SparedPrefix = inbox.ReservedPrefix + "spared/"
 )
 
@@ -78,19 +78,18 @@ func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 // the count limit. All Count items up to the id Through are such spared items, so a publish need
 // not read them again (RET-4).
 //
-// The record gets out of date as these items age, get unparked or are finished. So it is discarded
-// after a day, once its count has doubled, or when its last dead letter is a week old. Until then
-// Count may be too high, which only keeps more items (RET-6.4).
+// The record becomes stale as these items age, are unparked or are finished, so it is discarded after a day, once its
+// count has doubled, or when its last dead letter is a week old. Until then Count may be too high, which only keeps
+// more items (RET-6.4).
 type Spared struct {
 	Through int64 `json:"through"`
 	Count   int64 `json:"count"`
 	Since   int64 `json:"since"` // Unix seconds
-	// Renewal is nil in a record that a release before 0.3.0 has stored. Such a record is discarded only
-	// after its full day.
+	// Renewal is nil in a record stored by a release before 0.3.0. Such a record is discarded only after its full day.
 	Renewal *Renewal `json:"renewal,omitempty"`
 }
 
-// Renewal has the facts that decide whether a [Spared] record is discarded in less than a day.
+// Renewal holds the facts that decide whether a [Spared] record is discarded in less than a day.
 type Renewal struct {
 	Through    int64 `json:"through"`     // the end of the previous record
 	Kept       int64 `json:"kept"`        // how many items up to there are still spared
@@ -100,7 +99,7 @@ type Renewal struct {
 // NewSpared returns an empty record that begins now.
 func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}} }
 
-// Until returns the Unix second at which s ends at the latest.
+// Until returns the latest Unix time at which s expires.
 func (s Spared) Until() int64 { return s.Since + SparedRecordSeconds }
 
 // ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now.

@@ -7,19 +7,19 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Trim has the facts from which one publish decides what to remove from a queue.
+// Trim holds the facts from which one publish decides what to remove from a queue.
 type Trim struct {
 	Queue      string
 	Limits     Limits           // the publisher's own limits
 	Remembered inbox.HeldLimits // the remembered limits of all owners (RET-5)
 	Now        int64
 	Outdated   []int64 // items that are too old or have expired, ascending; all of them are removed
-	Count      int64   // the number of the queue's other items
+	Count      int64   // number of other items in the queue
 	MaxRemoval int     // how many items the publish may remove, including Outdated (RET-4)
 }
 
-// Outdated merges the ids of items that are too old with those of expired items, up to limit in all.
-// The old ones take precedence. The result is ascending, and may share memory with aged.
+// Outdated merges the ids of items that are too old with those of expired items, up to limit in total. The old ones
+// take precedence. The result is ascending, and may share memory with aged.
 func Outdated(aged, expired []int64, limit int) []int64 {
 	all := aged
 	for _, id := range expired {
@@ -75,7 +75,7 @@ func (t Trim) OwnerKeeps(spared Spared, older, createdAt int64) bool {
 type Removal struct {
 	Items        []int64       // the items to remove, ascending
 	Leases       []inbox.Lease // the leases on Items
-	Spared       []int64       // items over the count limit that stay, ascending (RET-6)
+	Spared       []int64       // items over the count limit that are kept, ascending (RET-6)
 	SparedLeases []inbox.Lease // the leases on Spared
 	Through      int64         // the last item that the count limit removes or spares; 0 for none
 	Capped       bool          // it covers as many items as one publish may remove, so more may be due
@@ -118,9 +118,8 @@ type Warning struct {
 	DeadLetters  []int64 // dead letters that the count limit removes, ascending
 }
 
-// Warning returns what the publisher must report about a removal. The result is empty if only
-// outdated items are removed. It is also empty if [Trim.Sparing] is false, because the user has
-// then chosen the limit on purpose.
+// Warning returns what the publisher must report about a removal. The result is empty if only outdated items are
+// removed. It is also empty if [Trim.Sparing] is false, because the user then chose the limit deliberately.
 func (t Trim) Warning(r Removal, readers []inbox.QueueReader) (w Warning) {
 	onlyOutdated := len(r.Items) == len(t.Outdated)
 	if onlyOutdated || !t.Sparing() {

@@ -6,13 +6,13 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Change sets some rules of a subscription, and keeps its queue and its other rules (CMD-2.7).
+// Change sets some rules of a subscription and keeps its queue and its other rules (CMD-2.7).
 type Change struct {
 	Names  []string    // the flags of the rules to set
 	Values inbox.Rules // its other fields are ignored
 }
 
-// NonZero returns the change that sets each rule which is not zero in values.
+// NonZero returns the change that sets each rule that is nonzero in values.
 func NonZero(values inbox.Rules) Change {
 	change, zeros := Change{Values: values}, all(inbox.Rules{})
 	for i, f := range all(values) {
@@ -23,7 +23,7 @@ func NonZero(values inbox.Rules) Change {
 	return change
 }
 
-// WithDefaults gives each rule that is zero its default.
+// WithDefaults sets each zero rule to its default.
 func WithDefaults(rules inbox.Rules) inbox.Rules {
 	return NonZero(rules).Apply(inbox.DefaultRules(rules.Queue))
 }
@@ -62,10 +62,10 @@ func (c Change) Apply(r inbox.Rules) inbox.Rules {
 // SetsOrder reports whether the change turns order by key on or off.
 func (c Change) SetsOrder() bool { return slices.Contains(c.Names, orderByKey) }
 
-// Flags returns the rules that the change sets to something else than their defaults.
+// Flags returns the rules that the change sets to something other than their defaults.
 func (c Change) Flags() []Flag { return Of(c.Apply(inbox.DefaultRules(""))) }
 
-// Restoring returns the flags that bring back the rules which after has reset, including the sharing of before.
+// Restoring returns the flags that restore the rules that were reset in after, including before's share setting.
 func Restoring(before, after inbox.Rules) []Flag {
 	flags := Reset(before, after)
 	if excludesSharing := after.Select != inbox.SinceLastRead; excludesSharing && before.Share == inbox.One {

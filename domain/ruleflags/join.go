@@ -6,17 +6,17 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Join is a call that binds a subscriber to an existing subscription, and replaces all its rules (CMD-2.13).
+// Join is a call that adds a subscriber to an existing subscription and replaces all of its rules (CMD-2.13).
 type Join struct {
 	Stored inbox.Rules
 	Next   inbox.Rules // the rules after the call
-	Named  []string    // the flags of the rules that the call has given
-	IsNew  bool        // the subscriber is not bound yet
+	Named  []string    // the flags of the rules that the call specified
+	IsNew  bool        // the subscriber is not subscribed yet
 }
 
-// Unasked returns the rules share and consume if the call would add a subscriber and change them without naming
-// them. Such a call must be refused, because it changes who gets an item, or when that is done, for all subscribers.
-// Both results are empty for any other call.
+// Unasked returns the share and consume settings if the call would add a subscriber and change them without naming
+// them. Such a call must be rejected, because it changes who receives an item, or when an item is done, for all
+// subscribers. Both results are empty for any other call.
 func (j Join) Unasked() (stored, next []Flag) {
 	if !j.IsNew {
 		return nil, nil
@@ -30,12 +30,12 @@ func (j Join) Unasked() (stored, next []Flag) {
 	return stored, next
 }
 
-// Replacing returns the flags of a call that does what j would, and is not refused.
+// Replacing returns the flags of a call that does what j would but is not rejected.
 func (j Join) Replacing() []Flag { return replacing(j.Next) }
 
-// Keeping returns the flags of a call that sets only the queue and the rules that j names. It returns none, which
-// only binds the subscriber, if those are stored already or do not fit the other rules. Unless needsQueue is set, a
-// call on the same queue leaves out the rules that stay.
+// Keeping returns the flags of a call that sets only the queue and the rules that j names. If those rules are already
+// stored or conflict with the other rules, it returns no flags, so that the call only adds the subscriber. Unless
+// needsQueue is set, a call on the same queue omits unchanged rules.
 func (j Join) Keeping(needsQueue bool) []Flag {
 	kept := Change{Names: j.Named, Values: j.Next}.Apply(j.Stored)
 	kept.Queue = j.Next.Queue

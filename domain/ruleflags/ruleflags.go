@@ -1,5 +1,5 @@
-// Package ruleflags writes a subscription's rules as the flags of subscribe, changes single rules, and finds the
-// rules that their author probably did not mean (ASK-1, SURE-1).
+// Package ruleflags formats a subscription's rules as subscribe flags, changes individual rules, and detects rules that
+// their author probably did not intend (ASK-1, SURE-1).
 //
 // No guide shows this package, so any release may change it.
 package ruleflags
@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Flag is a rule as subscribe takes it. Name has no dashes in front.
+// Flag is a rule expressed as a subscribe flag. Name has no leading dashes.
 type Flag struct{ Name, Value string }
 
 const orderByKey = "order-by-key"
@@ -57,7 +57,7 @@ func duration(seconds int64) string {
 	return strconv.FormatInt(seconds, 10) + "s"
 }
 
-// Reset returns the flags of before that after has returned to their defaults.
+// Reset returns the flags of before that were reset to their defaults in after.
 func Reset(before, after inbox.Rules) []Flag {
 	kept := Of(after)
 	return slices.DeleteFunc(Of(before), func(old Flag) bool {
@@ -65,8 +65,8 @@ func Reset(before, after inbox.Rules) []Flag {
 	})
 }
 
-// WithoutEffect returns the rules about leases that are set although no pull grants a lease, and the
-// flags that would give them an effect. Both are empty if there are no such rules.
+// WithoutEffect returns the lease settings that are set even though no pull grants a lease, and the flags that would
+// make them take effect. Both are empty if there are no such rules.
 func WithoutEffect(rules inbox.Rules) (idle, missing []Flag) {
 	if rules.Share != inbox.One {
 		missing = append(missing, Flag{"share", "one"})

@@ -14,7 +14,7 @@ func Unknown(broken string) string {
 }
 
 // UpgradeAdvice returns the remedy for stored rules that have an unknown setting, and otherwise "". An unknown choice
-// may also be damage.
+// may also indicate damage.
 func UpgradeAdvice(broken string) string {
 	if inbox.UnknownRulesIn(broken).Settings == "" {
 		return ""

@@ -15,12 +15,12 @@ const (
 	maxFieldBytes = 8 << 10 // for the field names of one listing, as JSON
 )
 
-// Listing records how the events looked when one version of an entry last listed them. After an edit, it tells a known
-// event from another one with the same id, such as issue 7 of another repository (SRC-3.5).
+// Listing records how the events looked when one version of an entry last listed them. After an edit, it distinguishes
+// a known event from a different one with the same id, such as issue 7 of another repository (SRC-3.5).
 type Listing struct {
 	Query  string            `json:"query"`           // a hash of the entry's command, jq and id
 	Fields []string          `json:"fields,omitzero"` // the keys that its events have had, sorted
-	Events map[string]string `json:"events"`          // a hash of each event by the hash of its id; empty if none was recorded
+	Events map[string]string `json:"events"`          // event hashes, by id hash; empty if none was recorded
 }
 
 // listings are those of a memory, oldest first. There can be several current ones, because machines that share a

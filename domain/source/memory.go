@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/quote"
 )
 
-// MaxEvents is how many events one run may list (SRC-5.2).
+// MaxEvents is the maximum number of events that one run may list (SRC-5.2).
 const MaxEvents = 1000
 
 const (
@@ -32,16 +32,16 @@ type Event struct {
 	Text string // what the agent reads
 }
 
-// Memory is what all machines share about a source. It is stored as JSON, and is zero before the first
+// Memory is the state of a source that all machines share. It is stored as JSON, and is zero before the first
 // successful run.
 type Memory struct {
-	// Known has the hash of each id that was seen. The value says since when the id is missing, and is 0 while it
+	// Known holds the hash of each id that was seen. The value is the time at which the id went missing, or 0 while it
 	// is listed. After a successful run of a command, Known is not nil.
 	Known map[string]int64 `json:"known,omitzero"`
 	// Backlog is a hash of the new ids for which the last message had no room. It is empty if there were none.
 	Backlog string `json:"backlog,omitzero"`
-	// Listings says how the events with those ids looked. It is empty if the entry has no id, because the whole event is
-	// then its id, and in a memory that a release before 0.15.0 has stored.
+	// Listings records how the events with those ids looked. It is empty if the entry has no id, because the whole
+	// event is then its id, and in a memory stored by a release before 0.15.0.
 	Listings []Listing `json:"listings,omitzero"`
 
 	Timer    periodic.Progress `json:"timer,omitzero"`
@@ -53,11 +53,11 @@ type Memory struct {
 type Plan struct {
 	Memory    Memory
 	Message   string  // the text to send; empty for none
-	Withdraw  []int64 // earlier messages, unless they have been read
+	Withdraw  []int64 // earlier messages to withdraw, unless they have been read
 	IsBacklog bool    // nothing is new, except what the last message had no room for
 }
 
-// Next returns the plan of a run at now that has listed some events. A timer lists none (SRC-2, SRC-3).
+// Next returns the plan of a run at now that listed the given events. A timer lists none (SRC-2, SRC-3).
 func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 	if s.IsTimer() {
 		return s.tick(m, now)
@@ -110,7 +110,7 @@ func (s Source) Preview(listed []Event) string {
 	return s.Next(Memory{}, listed, 0).Message
 }
 
-// Shadowed returns the events that are not sent, because an earlier event with another text has their id (SRC-7.5).
+// Shadowed returns the events that are not sent because an earlier event with different text has the same id (SRC-7.5).
 func Shadowed(listed []Event) (shadowed []Event) {
 	firstTexts := make(map[string]string, len(listed))
 	for _, event := range listed {
@@ -153,7 +153,7 @@ func (s Source) tick(m Memory, now int64) Plan {
 	return plan
 }
 
-// AfterSending returns the memory to store together with a message that has got an item id.
+// AfterSending returns the memory to store together with a message that has been assigned an item id.
 func (s Source) AfterSending(m Memory, id int64) Memory {
 	if s.IsTimer() {
 		m.LastTick = id

@@ -2,15 +2,15 @@ package source
 
 import "slices"
 
-// Schedule has the runs of all entries of one version of sources.yml, in their order. So a hook can see from the
+// Schedule holds the runs of all entries in one version of sources.yml, in order. This lets a hook determine from the
 // file's digest and the schedule that nothing is due, without parsing the file.
 type Schedule struct {
 	FileDigest string
 	Runs       []Runs
 }
 
-// Follow returns the schedule for another version of the file. A new or edited entry starts afresh, and is due
-// at once. Only its last run, which may still go on, is kept.
+// Follow returns the schedule for another version of the file. A new or edited entry starts over and is due
+// immediately. Only its last run, which may still be in progress, is kept.
 func (all Schedule) Follow(fileDigest string, entries []Source) Schedule {
 	next := Schedule{FileDigest: fileDigest}
 	for _, s := range entries {
@@ -24,7 +24,7 @@ func (all Schedule) Follow(fileDigest string, entries []Source) Schedule {
 	return next
 }
 
-// Of returns the runs of a source, or the zero value if the schedule does not have it.
+// Of returns the runs of a source, or the zero value if the schedule does not contain it.
 func (all Schedule) Of(name string) Runs {
 	if i := slices.IndexFunc(all.Runs, func(r Runs) bool { return r.Name == name }); i >= 0 {
 		return all.Runs[i]
@@ -32,7 +32,7 @@ func (all Schedule) Of(name string) Runs {
 	return Runs{}
 }
 
-// With returns the schedule with new runs for one of its sources. It adds no source.
+// With returns the schedule with new runs for one of its sources. It never adds a source.
 func (all Schedule) With(runs Runs) Schedule {
 	all.Runs = slices.Clone(all.Runs)
 	for i, r := range all.Runs {

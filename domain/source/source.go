@@ -1,5 +1,5 @@
-// Package source holds the pure rules of sources. A source repeats a command that lists things, and sends an
-// agent what is new. Without a command, it is a timer.
+// Package source implements the pure rules for sources. A source repeatedly runs a command that lists events, and sends
+// the new ones to an agent. Without a command, it is a timer.
 //
 // No guide shows this package, so any release may change it.
 //
@@ -32,7 +32,7 @@ const senderPrefix = "source:"
 // CutRemedy is the advice for a source that has a CutLine.
 const CutRemedy = "put the text in quotation marks, and any comment after them"
 
-// ExplainCut says why a source with a CutLine does not run.
+// ExplainCut explains why a source with a CutLine does not run.
 func ExplainCut(name string, line int) string {
 	return fmt.Sprintf("the source %s does not run, because its request ends before the # at sources.yml:%d, which begins a comment in YAML", name, line)
 }
@@ -40,13 +40,13 @@ func ExplainCut(name string, line int) string {
 // Source is an entry of sources.yml.
 type Source struct {
 	Name, To string
-	Every    int64    // the pause between two runs
+	Every    int64    // the interval between runs
 	Text     string   // the user's request; may be empty, except in a timer
 	Command  []string // the program and its arguments; nil for a timer
-	JQ, ID   string   // the expressions that give the events, and the id of each; may be empty
-	OnlyNew  bool     // the first successful run only remembers
+	JQ, ID   string   // the expressions that produce the events and each event's id; may be empty
+	OnlyNew  bool     // the first successful run only records events, without sending them
 
-	Warnings []string `json:"-"` // about what is valid, but may not mean what its author meant
+	Warnings []string `json:"-"` // about settings that are valid but may not do what was intended
 	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0; such a source must not run
 }
 
@@ -70,8 +70,8 @@ func hash(text string) string {
 // IsSender reports whether a name has the form of a source's sender.
 func IsSender(name string) bool { return strings.HasPrefix(name, senderPrefix) }
 
-// HasSent reports whether an item is the mail of a source. A message from an agent that only has such a name has
-// another key, or none (SRC-2.3).
+// HasSent reports whether an item was sent by a source. A message from an agent that merely has such a name has a
+// different key, or none (SRC-2.3).
 func HasSent(item inbox.Item) bool {
 	if item.Key == nil || !IsSender(*item.Key) {
 		return false
@@ -84,7 +84,8 @@ func HasSent(item inbox.Item) bool {
 type File struct {
 	Path   string
 	Digest string // changes with the text; empty if the file cannot be read
-	// Parse returns the entries in their order, or why the file cannot be used. Hooks avoid it, because it is slow.
+	// Parse returns the entries in order, or an error explaining why the file cannot be used. Hooks avoid it, because
+	// it is slow.
 	Parse func() ([]Source, error)
 }
 

@@ -26,10 +26,9 @@ type Webhook struct {
 	replaced     string // for a push, the previous head
 }
 
-// Overtakes reports whether the webhook w makes an earlier webhook about a failed build stale. That
-// is so if the build has passed or is running again, or if the branch has a new head. Builds are
-// compared by their ids and not by their order of arrival, because the build of an older commit can
-// end last.
+// Overtakes reports whether the webhook w makes an earlier webhook about a failed build stale. This is the case if the
+// build has passed or is running again, or if the branch has a new head. Builds are compared by their ids rather than
+// by their order of arrival, because the build of an older commit can finish last.
 func (w Webhook) Overtakes(failure Webhook) bool {
 	if failure.sha == "" || w.repo != failure.repo {
 		return false
@@ -101,9 +100,8 @@ type webhookPayload struct {
 	} `json:"object_attributes"`
 }
 
-// ParseWebhook reads a workflow run, check run, commit status, pipeline or push. For any other
-// payload, it returns a Webhook for which [Webhook.Overtakes] is always false, as the receiver and
-// as the argument.
+// ParseWebhook reads a workflow run, check run, commit status, pipeline or push. For any other payload, it returns a
+// Webhook for which [Webhook.Overtakes] is always false, whether it is the receiver or the argument.
 func ParseWebhook(payload []byte) Webhook {
 	var p webhookPayload
 	_ = json.Unmarshal(payload, &p) // a field of an unexpected type stays empty

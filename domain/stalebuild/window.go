@@ -11,12 +11,12 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Reach is how many of the items after a failed build are searched (REC-5.1).
+// Reach is the number of items after a failed build that are searched (REC-5.1).
 const Reach = 1000
 
-// Window has the parsed webhooks of a failed build and of the items that follow it in its queue. It
-// is reused from one failure to the next, so that a scan parses each item only once. Call
-// [Window.From] on the zero value before any other method.
+// Window holds the parsed webhooks of a failed build and of the items that follow it in its queue. It is reused from
+// one failure to the next, so that a scan parses each item only once. Call [Window.From] on the zero value before any
+// other method.
 type Window struct {
 	events []event // the failure first, then consecutive items of its queue
 }

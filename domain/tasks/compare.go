@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/jobs"
 )
 
-// Job is an item that has come from a file, with its state in that file's subscription.
+// Job is an item that came from a file, with its state in that file's subscription.
 type Job struct {
 	ID     int64
 	Key    Key
@@ -15,19 +15,20 @@ type Job struct {
 	State  jobs.State
 }
 
-// Status says what a start does about a task, or about a job whose task is gone. A dry run prints these words.
+// Status describes what starting a run does with a task, or with a job whose task is gone. A dry run prints these
+// values.
 type Status string
 
 // The values of Status.
 const (
 	New     Status = "new"     // the task gets a job
 	Edited  Status = "edited"  // a new job replaces the old one
-	Waiting Status = "waiting" // this and the next three are those of a job that stays
+	Waiting Status = "waiting" // this and the next three statuses describe a job that is kept
 	Running Status = "running"
 	Done    Status = "done"
 	Dead    Status = "dead"
-	Closed  Status = "ticked"  // the job is cancelled, because its checkbox is no longer empty
-	Removed Status = "removed" // the job is cancelled, because its task has left the file
+	Closed  Status = "ticked"  // the job is canceled, because its checkbox is no longer empty
+	Removed Status = "removed" // the job is canceled, because its task was removed from the file
 )
 
 // Publishes reports whether the task gets a new job.
@@ -41,13 +42,13 @@ type Step struct {
 	Status Status
 	Task   Task  // zero if it was removed
 	Job    int64 // the id of the existing job; 0 for none
-	// HasNewDetails says that the lines below an open task are not those that its job has.
+	// HasNewDetails indicates that the lines below an open task differ from those in its job.
 	HasNewDetails bool
-	// HasNewSection says the same of the headings above it.
+	// HasNewSection indicates the same for the headings above it.
 	HasNewSection bool
 }
 
-// Plan has a step for each open task in the file's order, and then one for each job that must be cancelled.
+// Plan has a step for each open task in the file's order, and then one for each job that must be canceled.
 type Plan []Step
 
 // Count returns how many steps have one of the statuses.
@@ -72,7 +73,7 @@ func (p Plan) String() string {
 // maxMatchings bounds the work on a file in which thousands of tasks have the same title.
 const maxMatchings = 10
 
-// Compare returns what makes a queue match its file (TASK-3).
+// Compare returns the changes that make a queue match its file (TASK-3).
 func Compare(tasks []Task, jobs []Job) Plan {
 	var open, cancelled Plan
 	var jobOfTask, unmatched []Job
@@ -108,7 +109,7 @@ func Compare(tasks []Task, jobs []Job) Plan {
 	return append(open, cancelled...)
 }
 
-// ShareAny reports whether one of the jobs stands for one of the tasks.
+// ShareAny reports whether one of the jobs corresponds to any of the tasks.
 func ShareAny(tasks []Task, jobs []Job) bool {
 	_, unmatched := match(tasks, jobs)
 	return len(unmatched) < len(jobs)

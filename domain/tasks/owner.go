@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// OwnerPrefix and a queue's name make the name of the state that stores its Owner.
+	// OwnerPrefix followed by a queue name is the name of the state that stores its Owner.
 	OwnerPrefix = inbox.ReservedPrefix + "tasks/"
 	// LimitOwner owns the remembered limit that keeps all jobs of a file (TASK-2.2).
 	LimitOwner = "tundish work --file"
@@ -18,7 +18,8 @@ const (
 	maxSigns = 32
 )
 
-// QueueName returns the name of the queue and the subscription of a file. Its real path has slashes (TASK-2.1).
+// QueueName returns the name of a file's queue and subscription. The file's real path must use forward slashes
+// (TASK-2.1).
 func QueueName(realPath string) string {
 	parts := strings.Split("/"+realPath, "/")
 	return nameFrom(parts[len(parts)-2], "tasks") + "-" + nameFrom(parts[len(parts)-1], "file") + "-" + digest(realPath)[:6]
@@ -29,14 +30,15 @@ func nameFrom(text, fallback string) string {
 	return cmp.Or(domain.Truncate(strings.TrimLeft(strings.Join(words, "_"), "-."), 24), fallback)
 }
 
-// Project is where a runner works: a repository, or else a plain folder.
+// Project is where a runner works: a repository, or else a plain directory.
 type Project struct {
-	Folder string `json:"folder"` // the main worktree, or the plain folder
-	// Signs has digests of what the clones of a repository have in common. It is empty without a commit or a remote.
+	Folder string `json:"folder"` // the main worktree, or the plain directory
+	// Signs holds digests of what the clones of a repository have in common. It is empty if there is no commit or
+	// remote.
 	Signs []string `json:"signs,omitempty"`
 }
 
-// NewProject returns the project in a folder. shared has the first commit of its repository, and its origin's address.
+// NewProject returns the project in a directory. shared holds its repository's first commit and origin URL.
 func NewProject(folder string, shared ...string) Project {
 	p := Project{Folder: folder}
 	for _, text := range shared {
@@ -47,8 +49,8 @@ func NewProject(folder string, shared ...string) Project {
 	return p
 }
 
-// Is reports whether two projects are one folder, or clones of one repository. On a server, the same folder is not
-// enough for repositories, because machines share paths.
+// Is reports whether two projects are the same directory or clones of the same repository. On a server, the same
+// directory is not enough for repositories, because machines share paths.
 func (p Project) Is(other Project, isOnServer bool) bool {
 	if areRepositories := len(p.Signs) > 0 && len(other.Signs) > 0; p.Folder == other.Folder && !(isOnServer && areRepositories) {
 		return true
@@ -57,15 +59,15 @@ func (p Project) Is(other Project, isOnServer bool) bool {
 	return isCloneOfOther || slices.ContainsFunc(p.Signs, func(sign string) bool { return slices.Contains(other.Signs, sign) })
 }
 
-// Owner is the file and the project to which a queue belongs. The zero value stands for none.
+// Owner is the file and the project to which a queue belongs. The zero value means that there is no owner.
 type Owner struct {
 	Path       string  `json:"path"`       // the file's real path
-	Repository string  `json:"repository"` // the main worktree of the file's repository, or else its folder
+	Repository string  `json:"repository"` // the main worktree of the file's repository, or else its directory
 	InnerPath  string  `json:"inner_path"` // the file's path within its own worktree
 	Project    Project `json:"project"`
 }
 
-// After returns the owner to store in place of an earlier one. It still recognizes that one's clones.
+// After returns the owner to store in place of an earlier one. It still recognizes the earlier owner's clones.
 func (o Owner) After(earlier Owner) Owner {
 	signs := slices.Clone(earlier.Project.Signs)
 	for _, sign := range o.Project.Signs {
@@ -80,19 +82,19 @@ func (o Owner) After(earlier Owner) Owner {
 // Queue is what is stored under the name of a file's queue.
 type Queue struct {
 	Owner   Owner
-	Version int64 // of the owner's state; 0 for none
+	Version int64 // version of the owner's state; 0 for none
 	Jobs    []Job // ascending
 	IdleFor int64 // seconds since a job was last published, started or finished
 	IsInUse bool  // a subscription or a queue has the name
 }
 
-// IsReadOtherwise reports whether the queue has jobs for headings while the list has tasks for checkboxes, or the
-// other way round. No task would then find its job (TASK-5.2).
+// IsReadOtherwise reports whether the queue has jobs for headings while the list has tasks for checkboxes, or vice
+// versa. No task would then find its job (TASK-5.2).
 func (q Queue) IsReadOtherwise(list List) bool {
 	return slices.ContainsFunc(q.Jobs, func(job Job) bool { return job.Key.IsSection != list.IsBySections })
 }
 
-// Claim has the facts that decide whether a runner may use a queue.
+// Claim holds the facts that determine whether a runner may use a queue.
 type Claim struct {
 	Queue      Queue
 	Claimant   Owner
@@ -106,8 +108,8 @@ type Claim struct {
 // abandonedAge is the number of idle seconds after which a queue without a file counts as abandoned.
 const abandonedAge = 30 * 24 * 3600
 
-// IsAbandoned reports whether the queue's file is gone, and its jobs are so old that an equal task in another file is
-// new work (TASK-2.4).
+// IsAbandoned reports whether the queue's file is gone, and its jobs are so old that an identical task in another file
+// is new work (TASK-2.4).
 func (c Claim) IsAbandoned() bool { return c.IsFileGone && c.Queue.IdleFor >= abandonedAge }
 
 // Conflict is the reason why a runner may not use a queue.
@@ -121,7 +123,7 @@ const (
 	OtherProject          // the queue has run elsewhere
 )
 
-// Conflict judges the claim (TASK-2.3). A queue that has a file's jobs but no owner, as after an import, is free.
+// Conflict evaluates the claim (TASK-2.3). A queue that has a file's jobs but no owner, as after an import, is free.
 func (c Claim) Conflict() Conflict {
 	hasOwner := c.Queue.Version != 0
 	switch {
@@ -137,8 +139,8 @@ func (c Claim) Conflict() Conflict {
 	return NoConflict
 }
 
-// IsSameProject reports whether the claimant works where the queue has run. A plain folder gives its queue up if it is
-// gone, or if the file's own project lies within it.
+// IsSameProject reports whether the claimant works where the queue has run. A plain directory gives up its queue if it
+// is gone, or if the file's own project lies within it.
 func (c Claim) IsSameProject() bool {
 	owned, own := c.Queue.Owner.Project, c.Claimant.Project
 	rest, hasPrefix := strings.CutPrefix(own.Folder, owned.Folder)

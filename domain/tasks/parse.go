@@ -8,14 +8,14 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// The limits of a file.
+// File limits.
 const (
-	MaxTasks     = 10_000 // open ones
+	MaxTasks     = 10_000 // open tasks
 	MaxFileBytes = 8 << 20
 )
 
-// Parse returns the tasks in the content of the file with the given name (TASK-1). It stops reading when it has found
-// more than MaxTasks open ones.
+// Parse returns the tasks in the content of the file with the given name (TASK-1). It stops reading once it finds more
+// than MaxTasks open tasks.
 func Parse(name string, content []byte) (list List, _ error) {
 	text, err := textOf(name, content)
 	if err != nil {

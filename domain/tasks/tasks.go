@@ -1,5 +1,5 @@
-// Package tasks has the rules of tundish work --file. [Parse] finds the tasks in a file, [Compare] decides what its
-// queue lacks or no longer needs, and [Owner] ties a queue to one file and one project.
+// Package tasks implements the rules for tundish work --file. [Parse] finds the tasks in a file, [Compare] decides what
+// its queue lacks or no longer needs, and [Owner] ties a queue to one file and one project.
 //
 // No guide shows this package, so any release may change it.
 package tasks
@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Mark says whether a file asks for a task.
+// Mark indicates whether a task in a file is still to be done.
 type Mark uint8
 
 // The values of Mark.
@@ -29,7 +29,7 @@ type Task struct {
 	Title   string // its first line, without the checkbox
 	Details string // the lines that belong to it
 	Section string // the headings and plain bullets above it
-	Number  string // with which a checklist's title begins, as in "2. Checkpoint"; Key leaves it out
+	Number  string // the number that begins a checklist title, as in "2. Checkpoint"; Key omits it
 	Key     Key
 }
 
@@ -37,19 +37,20 @@ type Task struct {
 type List struct {
 	Tasks       []Task
 	IsChecklist bool
-	// IsBySections says that the tasks are headings. HasTaskHeadings says that they are not, but probably should be.
+	// IsBySections indicates that the tasks are headings. HasTaskHeadings indicates that they are not, but probably
+	// should be.
 	IsBySections, HasTaskHeadings bool
-	// StrayBoxes has the line number of each empty checkbox that will not run, although it is not an example in a
+	// StrayBoxes holds the line number of each empty checkbox that will not run, even though it is not an example in a
 	// comment or a fenced code block.
 	StrayBoxes []int
-	// SkippedHeadings has those that are not tasks and contain none, if the tasks are headings. The most doubtful comes
-	// first.
+	// SkippedHeadings holds the headings that are not tasks and contain none, if the tasks are headings. The most
+	// questionable comes first.
 	SkippedHeadings []string
-	// LooksStructured says that the lines of a plain file seem to be parts of one document.
+	// LooksStructured indicates that the lines of a plain file seem to be parts of one document.
 	LooksStructured bool
 }
 
-// Count returns how many tasks have a mark.
+// Count returns how many tasks have the given mark.
 func (l List) Count(mark Mark) (count int) {
 	for _, task := range l.Tasks {
 		if task.Mark == mark {
@@ -59,7 +60,8 @@ func (l List) Count(mark Mark) (count int) {
 	return count
 }
 
-// JobText returns what the program reads for a task. path leads from the program's folder to the file (TASK-1.3).
+// JobText returns what the program reads for a task. path is the file's path relative to the program's directory
+// (TASK-1.3).
 func (l List) JobText(task Task, path string) string {
 	if !l.IsChecklist {
 		return task.Title
@@ -72,7 +74,7 @@ func (l List) JobText(task Task, path string) string {
 		"That file may have instructions that apply to it. Do only this task, and leave the file's other tasks alone."
 }
 
-// NumberOfJob returns the Number of the task whose job has a payload. Only the job of a checklist has several lines.
+// NumberOfJob returns the Number of the task whose job has the given payload. Only a checklist job has several lines.
 func NumberOfJob(payload []byte) string {
 	var text string
 	mayHaveNumber := len(payload) > 1 && isDigit(payload[1])
@@ -86,7 +88,8 @@ func NumberOfJob(payload []byte) string {
 	return numberOf(title)
 }
 
-// Key is how a job remembers its task. It is stored as the item's key, so that it stays with the job in exports.
+// Key identifies the task that a job came from. It is stored as the item's key, so that it stays with the job in
+// exports.
 type Key struct {
 	Title, Section, Details string // digests, which ignore white space; empty for an empty text
 	Occurrence              int    // how many earlier tasks of the file had the same title
@@ -107,7 +110,7 @@ func (k Key) String() string {
 	return fmt.Sprintf("%s/%s/%s/%s/%d", kind, k.Title, k.Section, k.Details, k.Occurrence)
 }
 
-// KeyOf decodes an item's key, which may be nil. isTask is false unless the item has come from a file.
+// KeyOf decodes an item's key, which may be nil. isTask is false unless the item came from a file.
 func KeyOf(itemKey *string) (_ Key, isTask bool) {
 	if itemKey == nil {
 		return Key{}, false

@@ -1,4 +1,4 @@
-// Package textsearch decides which items a search for a text finds (WEB-6.6).
+// Package textsearch decides which items match a text search (WEB-6.6).
 //
 // No guide shows this package, so any release may change it.
 package textsearch
@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Matcher returns a function that reports whether an item's key or payload contains a text, ignoring case.
+// Matcher returns a function that reports whether an item's key or payload contains the given text, ignoring case.
 //
-// The text may have been copied from a screen, which indents JSON and decodes its strings. So a payload also matches if
+// The text may have been copied from a screen, which indents JSON and decodes its strings, so a payload also matches if
 // it differs only in its escapes, or in the amount of white space.
 func Matcher(text string) func(inbox.Item) bool {
 	if text == "" {

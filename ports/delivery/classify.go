@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Classify marks a network error as transient or ambiguous, so that deliverers can return such
-// errors as they are (OUT-15). A failure to connect is transient. A timeout, a broken connection or
-// a cancelled context is ambiguous, because the receiver may have the entry. Other errors, and
-// those whose marks already say whether the entry has arrived, are returned unchanged.
+// Classify marks a network error as transient or ambiguous, so that deliverers can return such errors directly
+// (OUT-15). A failure to connect is transient. A timeout, a broken connection or a canceled context is ambiguous,
+// because the receiver may have received the entry. Other errors, and those whose marks already indicate whether the
+// entry arrived, are returned unchanged.
 func Classify(err error) error {
 	if outbox.TellsOfArrival(err) {
 		return err

@@ -7,5 +7,5 @@ import (
 	"testing"
 )
 
-// Freeze does nothing here.
+// Freeze does nothing on this platform.
 func Freeze(testing.TB, *os.Process) bool { return false }

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// Freeze stops a process, as a host does that sleeps or has lost its disk. It reports
-// whether this system can do that.
+// Freeze suspends a process, simulating a machine that is asleep or has lost its disk. It reports whether the system
+// supports this.
 func Freeze(t testing.TB, process *os.Process) bool {
 	t.Helper()
 	if err := process.Signal(syscall.SIGSTOP); err != nil {

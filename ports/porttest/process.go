@@ -25,7 +25,7 @@ const (
 	taskVariable  = "TUNDISH_PORTTEST_TASK"
 )
 
-// Main runs the tests, or does what a test has started this process for.
+// Main runs the tests, or performs the task for which a test started this process.
 func Main(run func() int, open func(name string) (storage.Store, error)) int {
 	name := os.Getenv(placeVariable)
 	if name == "" {
@@ -96,8 +96,8 @@ func start(t testing.TB, place Named, task string) (*exec.Cmd, *bufio.Reader, er
 	return cmd, bufio.NewReader(out), nil
 }
 
-// Hold starts a process that has the write lock of a place, with an item that is not
-// committed. It ends with the test.
+// Hold starts a process that holds the write lock of a place, with an uncommitted item. The process exits when the test
+// ends.
 func Hold(t testing.TB, place Named) *os.Process {
 	t.Helper()
 	process, held := BeginHold(t, place)
@@ -105,7 +105,7 @@ func Hold(t testing.TB, place Named) *os.Process {
 	return process
 }
 
-// BeginHold is Hold for a lock that others may have. Held waits until the process has it.
+// BeginHold is like Hold, for a lock that others may be holding. Held waits until the process has acquired it.
 func BeginHold(t testing.TB, place Named) (process *os.Process, held func()) {
 	t.Helper()
 	cmd, out, err := start(t, place, "hold")

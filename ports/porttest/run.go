@@ -6,10 +6,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Place is a place for one database, such as a path. A new one has no database yet.
+// Place is a location for one database, such as a path. A new one has no database yet.
 type Place interface {
-	// Open returns a new store for the place. Several can be open. It is called on the
-	// test's own goroutine. The suite closes each store once before the test ends.
+	// Open returns a new store for the place. Several stores can be open at once. It is called on the test's own
+	// goroutine. The suite closes each store once before the test ends.
 	Open(t testing.TB) storage.Store
 }
 
@@ -29,9 +29,9 @@ type Breaker interface {
 // Factory returns a new place, which lasts as long as the test.
 type Factory func(t testing.TB) Place
 
-// Run checks the inbox of the subject's stores against the comments in ports/storage, and never uses their outbox.
-// It also compares their results of random operations with those of the oracle. The memory store passes itself as
-// the oracle.
+// Run checks the inbox of the subject's stores against the comments in ports/storage, and never uses their outbox. It
+// also compares their results for random operations with those of the oracle. The memory store passes itself as the
+// oracle.
 func Run(t *testing.T, subject, oracle Factory) {
 	t.Helper()
 

@@ -1,14 +1,15 @@
-// Package storage defines all that tundish asks of a database. Start with [Store]. The records that a store keeps
-// are in the packages domain/inbox and domain/outbox, and a mark such as (STO-1) names a rule in docs/rules.md.
+// Package storage defines everything that tundish requires from a database. Start with [Store]. The records that a
+// store keeps are defined in the packages domain/inbox and domain/outbox. A code such as (STO-1) names a rule in
+// docs/rules.md.
 //
-// A store only keeps facts. It decides no rules, reads no clock, and invents no ids except the next number of a
-// sequence. A server can report its time, though, and our PostgreSQL store repeats some rules in SQL to save round
+// A store only persists data. It does not apply rules, read a clock, or generate ids other than the next number in a
+// sequence. A server can report its time, though, and the PostgreSQL store duplicates some rules in SQL to save round
 // trips: see [Capabilities].
 //
 // # Choosing a store
 //
 // tundish.Open chooses a store for you. To choose one in code, open it, pass it to app.New, and close it when you are
-// done. These packages are in the folder adapters:
+// done. These packages are in the adapters directory:
 //
 //	package       opens its store with
 //	sqlite_cgo    sqlitecgo.Open(ctx, path, sqlitecgo.Options{Expressions: jq.New()})
@@ -16,7 +17,7 @@
 //	postgres      postgres.Open(url)
 //	memory        memory.New().Open()
 //
-// This runs a worker on any store, including your own. The packages jq and payload are in adapters too.
+// The following code runs a worker on any store, including your own. The packages jq and payload are in adapters too.
 //
 //	chosen, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 //	if err != nil {
@@ -27,27 +28,27 @@
 //		return ship(ctx, d.Payload)
 //	})
 //
-// Such an inbox reads no configuration. To get Cancel and Outbox, write &tundish.Inbox{Inbox: chosen}.
-// That can publish in your transaction only on an unwrapped PostgreSQL store.
+// Such an inbox reads no configuration. To get Cancel and Outbox, write &tundish.Inbox{Inbox: chosen}. The result can
+// publish in your transaction only on an unwrapped PostgreSQL store.
 //
 // # Three rules
 //
-//  1. A feature is a required method of [Reader], [Writer] or [Outbox]. So the compiler tells you what your store
+//  1. A feature is a required method of [Reader], [Writer] or [Outbox], so the compiler tells you what your store
 //     lacks, and package porttest checks each method.
-//  2. What only some stores can do is a value that may be nil: a field of [Capabilities], or the result of
-//     [Reader.Lines] or [Reader.Remote]. Package app never looks at the type of a store, so a wrapper loses nothing.
-//  3. What a caller wants is an argument. A context carries only what belongs to the call itself: its deadline,
+//  2. An optional capability is a value that may be nil: a field of [Capabilities], or the result of [Reader.Lines] or
+//     [Reader.Remote]. Package app never inspects the type of a store, so a wrapper loses nothing.
+//  3. A caller's options are passed as arguments. A context carries only what belongs to the call itself: its deadline,
 //     [Urgency] and [IsDatabaseRequired]. A store may ignore the last two.
 //
 // A release may add methods to these interfaces. The changelog then lists them.
 //
 // # Writing a store
 //
-// You need two types. One is the [Store], which runs transactions. The other is a transaction, which can serve as
-// both [Reader] and [Writer]. Those two consist of small interfaces, whose comments are the contract: read them with
-// go doc -all. Most methods are a lookup or a loop over one table, and a loop over all rows is correct, if slow.
+// You need two types. One is the [Store], which runs transactions. The other is a transaction, which can serve as both
+// [Reader] and [Writer]. Those two consist of small interfaces, whose comments are the contract: read them with go doc
+// -all. Most methods are a lookup or a loop over one table, and a loop over all rows is correct, though slow.
 //
-// Begin by leaving out all that a store may lack:
+// Start by stubbing out the optional parts:
 //
 //	type Store struct {
 //		storage.NoOutbox // no prompts, and no Capabilities
@@ -77,19 +78,19 @@
 //	State          Name
 //
 // A store also keeps the three sequences of [inbox.Last], and the time of each subscriber's last delivery. Check
-// reports each subscription whose field Broken is set, and any damage that your database can find. A store sets Broken
-// when it cannot parse the rules that it has stored: see [inbox.RulesFor]. On maps, that never happens.
+// reports each subscription whose Broken field is set, and any damage that your database can find. A store sets Broken
+// when it cannot parse the rules that it has stored: see [inbox.RulesFor]. That never happens in a map-based store.
 //
-// On maps, let Update change a copy and publish it at the commit, so that View needs no lock. For the write lock,
-// use a channel, because the wait must end with the context. That holds for bbolt too, whose own lock cannot be
-// interrupted. Give bbolt a large InitialMmapSize, or an Update waits for each View when the file grows. Package
-// porttest shows how to test the result.
+// In a map-based store, have Update modify a copy and swap it in on commit, so that View needs no lock. For the write
+// lock, use a channel, because the wait must be cancelable through the context. This also applies to bbolt, whose own
+// lock cannot be interrupted. Give bbolt a large InitialMmapSize, or an Update waits for each View when the file grows.
+// Package porttest shows how to test the result.
 //
-// # What a store must hold
+// # Data requirements
 //
 // A store keeps every field of a record, returns each value byte for byte, and compares names bytewise. It must not
-// decode and encode the JSON of a payload. A nil Key differs from an empty one. The inbox's times are whole Unix
-// seconds, and the outbox's have milliseconds.
+// decode and re-encode a payload's JSON. A nil Key differs from an empty one. The inbox's times are whole Unix seconds,
+// and the outbox's have milliseconds.
 //
 //	value                                                   up to
 //	a payload                                               16 MiB
@@ -105,22 +106,22 @@
 //
 // # Results and errors
 //
-// Slices have the order that the method's comment describes. If nothing is found, the result is empty, and there is
-// no error. A store shares no memory with its caller: it copies the payloads, keys and data that it keeps or returns.
-// Acks, Failures, LeasesOn and ShownOn may get unknown or repeated ids, which add nothing to the result.
+// Slices are ordered as described in each method's comment. If nothing is found, the result is empty, and there is no
+// error. A store shares no memory with its caller: it copies the payloads, keys and data that it keeps or returns.
+// Acks, Failures, LeasesOn and ShownOn may receive unknown or duplicate ids, which add nothing to the result.
 //
-// Errors are *[domain.Error] values with a fitting code, such as Busy, Full, ReadOnly or Corrupt. If a context has
-// ended, the code is Deadline, and Err is its [context.Cause]. A call that breaks a condition of its comment fails
-// with the code Internal.
+// Errors are *[domain.Error] values with an appropriate code, such as Busy, Full, ReadOnly or Corrupt. If a context has
+// ended, the code is Deadline, and Err is its [context.Cause]. A call that violates a documented precondition fails
+// with code Internal.
 //
 // # Wrapping a store
 //
-// Embed a [Store], a [Reader] or a [Writer], and override what you need. A wrapper keeps every feature, and sees each
-// transaction. For that it does without the [Shortcuts], which matter on a server. To change a backup, the clock or
-// anything else in [Capabilities], override the method Capabilities and set that field. A method Backup or Clock on
-// the wrapper is never called.
+// Embed a [Store], a [Reader] or a [Writer], and override what you need. A wrapper keeps every feature and sees every
+// transaction. In exchange, it gives up the [Shortcuts], which matter on a server. To change a backup, the clock or
+// anything else in [Capabilities], override the Capabilities method and set that field. A Backup or Clock method on the
+// wrapper is never called.
 //
-// This times the writes of the inbox. Override View in the same way for its reads.
+// The following wrapper times the inbox's writes. Override View in the same way to time its reads.
 //
 //	type timed struct{ storage.Store }
 //
@@ -129,5 +130,5 @@
 //		return s.Store.Update(ctx, fn)
 //	}
 //
-// The example Timing, in example_timing_test.go, covers the outbox too.
+// The Timing example, in example_timing_test.go, covers the outbox too.
 package storage

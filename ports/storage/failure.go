@@ -2,16 +2,16 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// FailureReader reads the histories of jobs: see [inbox.Failure]. A history outlasts the job's lease and its ack. The
-// store deletes it together with its item or its subscription.
+// FailureReader reads job histories: see [inbox.Failure]. A history outlives the job's lease and its ack. The store
+// deletes it together with its item or its subscription.
 type FailureReader interface {
 	// Failures returns all failures of the given items, by item, then subscription, then number.
 	Failures(items []int64) ([]inbox.Failure, error)
 }
 
-// FailureWriter changes the histories of jobs.
+// FailureWriter changes job histories.
 type FailureWriter interface {
-	// AddFailure replaces the history of f's item in its subscription by the result of [inbox.AppendFailure]. Both
+	// AddFailure replaces the history of f's item in its subscription with the result of [inbox.AppendFailure]. Both
 	// the item and the subscription must exist.
 	//
 	// If f already has a Number, as in an import, AddFailure instead stores f unchanged. It replaces an existing

@@ -15,7 +15,7 @@ type Scan struct {
 
 // ItemReader reads items.
 type ItemReader interface {
-	// Item returns an item. Ok is false if there is none.
+	// Item returns an item. The ok result is false if there is none.
 	Item(id int64) (item inbox.Item, ok bool, err error)
 	// Scan calls yield for each item until yield returns false or an error, which Scan
 	// returns. Yield may call other methods of the same reader and may keep the item.
@@ -24,14 +24,13 @@ type ItemReader interface {
 	// the first limit of them by CreatedAt, then id, and returns their ids in ascending order. The
 	// caller passes a positive limit.
 	Older(queue string, before int64, limit int) ([]int64, error)
-	// FirstSince returns the lowest id of a queue's items that were created at a time
-	// or later, or 0.
+	// FirstSince returns the lowest id among a queue's items created at or after the given time, or 0 if there are
+	// none.
 	FirstSince(queue string, since int64) (int64, error)
 	// Expired returns the ids of a queue's items that expire at or before the given time: see
 	// [inbox.Item.Expired]. It selects them as Older does, but by ExpiresAt, then id.
 	Expired(queue string, at int64, limit int) ([]int64, error)
-	// Expiries returns when the given items expire. Items that never expire are left
-	// out.
+	// Expiries returns when the given items expire. Items that never expire are omitted.
 	Expiries(items []int64) (map[int64]int64, error)
 	// NextAfter returns the lowest id above id in a queue, or 0.
 	NextAfter(queue string, id int64) (int64, error)
@@ -39,11 +38,11 @@ type ItemReader interface {
 
 // ItemWriter changes items.
 type ItemWriter interface {
-	// Insert stores an item and returns its id, which is higher than every id that was
-	// ever given, in any queue. It ignores item.ID. The caller may reuse the payload's memory afterward.
+	// Insert stores an item and returns its id, which is higher than every id ever assigned, in any queue. It ignores
+	// item.ID. The caller may reuse the payload's memory afterward.
 	Insert(item inbox.Item) (int64, error)
-	// InsertAll stores several items of one queue, and returns their ids in order. The ids
-	// are consecutive, so the first identifies them all. It is faster than several calls of Insert.
+	// InsertAll stores several items of one queue, and returns their ids in order. The ids are consecutive, so the
+	// first identifies them all. It is faster than several calls to Insert.
 	InsertAll(items []inbox.Item) ([]int64, error)
 	// Remove deletes items of a queue with their acks, leases, shown marks and failures.
 	// It ignores ids that do not exist, or belong to another queue.

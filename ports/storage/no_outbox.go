@@ -8,14 +8,14 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// ErrNoOutbox is the error of each write to a [NoOutbox]. Its code is Unsupported.
+// ErrNoOutbox is returned by every write to a [NoOutbox]. Its code is Unsupported.
 var ErrNoOutbox error = &domain.Error{
 	Code: domain.Unsupported, Text: "the store has no outbox", Remedy: "keep prompts in a store that has one, such as SQLite or PostgreSQL",
 }
 
-// NoOutbox is the [Outbox] of a store that keeps no prompts. Embed it, and implement the other four methods of
-// [Store]. Its reads find nothing, and its writes return [ErrNoOutbox]. All of the inbox works on such a store.
-// Creating an outbox service on it succeeds, and accepting a prompt fails.
+// NoOutbox is the [Outbox] of a store that keeps no prompts. Embed it, and implement the other four methods of [Store].
+// Its reads find nothing, and its writes return [ErrNoOutbox]. The inbox is fully functional on such a store. Creating
+// an outbox service on it succeeds, but accepting a prompt fails.
 type NoOutbox struct{}
 
 // Capabilities returns the zero value. Override it if your store has any.
@@ -26,7 +26,7 @@ func (NoOutbox) ViewOutbox(_ context.Context, fn func(OutboxReader) error) error
 	return fn(emptyOutbox{})
 }
 
-// UpdateLane returns [ErrNoOutbox], and does not run its function.
+// UpdateLane returns [ErrNoOutbox] without calling its function.
 func (NoOutbox) UpdateLane(context.Context, outbox.Lane, func(LaneWriter) error) error {
 	return ErrNoOutbox
 }
@@ -62,7 +62,7 @@ func (NoOutbox) Count(context.Context, map[string]int64, map[string]int64) error
 // HookRoutes returns no routes.
 func (NoOutbox) HookRoutes(context.Context) (outbox.HookRoutes, error) { return nil, nil }
 
-// UpdateHookRoutes returns [ErrNoOutbox], and does not run its function.
+// UpdateHookRoutes returns [ErrNoOutbox] without calling its function.
 func (NoOutbox) UpdateHookRoutes(context.Context, func(outbox.HookRoutes) outbox.HookRoutes) error {
 	return ErrNoOutbox
 }

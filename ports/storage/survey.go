@@ -11,7 +11,7 @@ type SurveyReader interface {
 	// LastDeliveries returns what LastDelivery returns, for all subscribers that have ever
 	// received an item.
 	LastDeliveries() (map[string]int64, error)
-	// Claims returns a summary for each subscription that has acks or leases, by its name.
+	// Claims returns a summary for each subscription that has acks or leases, keyed by name.
 	Claims() (map[string]Claims, error)
 	// Backlogs returns the backlog after each of the positions, in the same order. It should be as
 	// fast for a long queue as for a short one, provided that items with higher ids were created

@@ -1,6 +1,6 @@
-// Package receivers builds the deliverers, verifiers and ledgers that the outbox's routes name, and
-// reads their credentials from the environment. It implements routes.Receivers, and is a package of
-// its own because it links HTTP.
+// Package receivers builds the deliverers, verifiers and ledgers that the outbox's routes name, and reads their
+// credentials from the environment. It implements routes.Receivers, and is a separate package because it links in HTTP
+// support.
 //
 // No guide shows this package, so any release may change it.
 package receivers

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 )
 
-// HiddenWarnings returns a warning for each configured route whose safeguards are lost, because one of the
-// routes of --deliver takes its prompts (OUT-22.9).
+// HiddenWarnings returns a warning for each configured route whose safeguards are lost because a --deliver route
+// captures its prompts (OUT-22.9).
 func HiddenWarnings(fromFlags []outbox.Route, configured []config.Route) (warnings []string) {
 	for _, flag := range fromFlags {
 		for _, route := range configured {

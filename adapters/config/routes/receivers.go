@@ -3,10 +3,9 @@
 //
 // No guide shows this package, so any release may change it.
 //
-// A route names its receiver, verifier and ledger by a string called a SPEC, such as exec:PROGRAM.
-// A SPEC has two parts (spec.go): its form, here "exec", and the rest, here PROGRAM. The caller
-// supplies the adapters through [Receivers], so the program tundish can check a configuration
-// without linking HTTP.
+// A route names its receiver, verifier and ledger by a string called a SPEC, such as exec:PROGRAM. A SPEC has two parts
+// (spec.go): its form, here "exec", and the rest, here PROGRAM. The caller supplies the adapters through [Receivers],
+// so the tundish program can check a configuration without linking HTTP.
 package routes
 
 import (
@@ -20,11 +19,11 @@ const (
 	FormHTTP     = "http" // also for https; the rest is the whole URL
 	FormOpencode = "opencode"
 	FormInbox    = "inbox"
-	FormMail     = "mail" // it has no rest
+	FormMail     = "mail" // has no second part
 )
 
-// Receivers builds the adapter that a SPEC, such as exec:PROGRAM, describes. Its errors have code
-// Invalid and show no secret.
+// Receivers builds the adapter that a SPEC, such as exec:PROGRAM, describes. Its errors have code Invalid and never
+// include secrets.
 type Receivers interface {
 	// Deliverer builds the deliverer for a SPEC.
 	Deliverer(form, rest string) (delivery.Deliverer, error)
@@ -39,11 +38,11 @@ type Receivers interface {
 	Check(form, rest string) (warning string, err error)
 }
 
-// Local is what the forms inbox and mail need, which deliver to the outbox's own database.
+// Local holds what the inbox and mail forms need. Both deliver to the outbox's own database.
 type Local struct {
 	Inbox  *app.Inbox
-	Sender string // the name from which the form mail sends its messages
-	// HasSession reports whether an agent has a session on this machine. It is nil in the library, which
-	// reads no records of sessions.
+	Sender string // the name under which the mail form sends messages
+	// HasSession reports whether an agent has a session on this machine. It is nil in the library, which does not read
+	// session records.
 	HasSession func(name string) bool
 }

@@ -42,7 +42,7 @@ func CheckConfig(o config.Outbox) error {
 	return nil
 }
 
-// CheckCommands returns the error with which a worker would refuse a route's exec: command. It is no part of
+// CheckCommands returns the error with which a worker would reject a route's exec: command. It is not part of
 // [CheckConfig], because prompts must still be accepted (SURE-3.1).
 func CheckCommands(o config.Outbox) error {
 	for _, r := range o.Routes {
@@ -145,7 +145,7 @@ func (m *Builder) buildRoute(r config.Route) (route outbox.Route, err error) {
 	return route, nil
 }
 
-// Routes builds the routes for the values of --deliver, followed by those of the configuration.
+// Routes builds the routes for the --deliver values, followed by those in the configuration.
 func (m *Builder) Routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
 	for _, text := range delivers {
 		glob, to := splitDeliver(text)

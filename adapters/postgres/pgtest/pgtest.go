@@ -1,14 +1,15 @@
-// Package pgtest starts a PostgreSQL server and a pgbouncer for tests. Each test binary has
-// its own server:
+// Package pgtest starts a PostgreSQL server and a pgbouncer for tests.
 //
 // No guide shows this package, so any release may change it.
+//
+// Each test binary has its own server:
 //
 //	func TestMain(m *testing.M) { os.Exit(pgtest.Main(m)) }
 //
 //	func TestStore(t *testing.T) {
 //		address := pgtest.Shared(t).Address("schema")
 //
-// Where PostgreSQL is not installed, such tests are skipped. With CI=true, they fail.
+// If PostgreSQL is not installed, such tests are skipped. With CI=true, they fail.
 //
 // You need this package only if your own tests should run against a temporary server.
 package pgtest
@@ -28,8 +29,8 @@ import (
 // with the reason why there is none, after a "!".
 const shared = "TUNDISH_TEST_POSTGRES"
 
-// Main starts the server, runs the tests and returns their exit code. A test binary that a test
-// has started again uses the server of its parent.
+// Main starts the server, runs the tests and returns their exit code. A test binary that is re-executed by a test uses
+// its parent's server.
 func Main(m *testing.M) int {
 	if os.Getenv(shared) != "" {
 		return m.Run()
@@ -44,7 +45,7 @@ func Main(m *testing.M) int {
 	return m.Run()
 }
 
-// Shared returns the server that [Main] has started. Tests use schemas of their own in it.
+// Shared returns the server started by [Main]. Each test uses its own schema in it.
 func Shared(t testing.TB) *Server {
 	t.Helper()
 	server, reason := running()
@@ -54,7 +55,7 @@ func Shared(t testing.TB) *Server {
 	return server
 }
 
-// Optional is Shared for a test that can do without the server. It returns nil then.
+// Optional is like Shared, for a test that can run without the server. It returns nil if there is none.
 func Optional(t testing.TB) *Server {
 	t.Helper()
 	server, reason := running()
@@ -75,7 +76,7 @@ func running() (server *Server, reason string) {
 	return &Server{dir: dir}, ""
 }
 
-// Start starts another server for one test, which may stop and break it.
+// Start starts a separate server for one test, which may stop or break it.
 func Start(t testing.TB, settings Settings) *Server {
 	t.Helper()
 	server, err := start(settings)

@@ -11,18 +11,18 @@ import (
 	"testing"
 )
 
-// Loss says what a [Proxy] loses of the next commit. Then it closes the connection.
+// Loss specifies which part of the next commit a [Proxy] drops before it closes the connection.
 type Loss int
 
 // The values of Loss.
 const (
 	Nothing Loss = iota
-	Answer       // the server commits, and its answer is lost
+	Answer       // the server commits, but its response is lost
 	Request      // the server never sees the commit
 	Late         // the server sees the commit after [Proxy.Deliver]
 )
 
-// Proxy stands between a client and a server, as a bad network does.
+// Proxy sits between a client and a server and simulates an unreliable network.
 type Proxy struct {
 	server *Server
 	dir    string
@@ -32,7 +32,7 @@ type Proxy struct {
 	late func() // sends the commit that is late
 }
 
-// Proxy starts a proxy until the end of the test.
+// Proxy starts a proxy that runs until the test ends.
 func (s *Server) Proxy(t testing.TB) *Proxy {
 	t.Helper()
 	dir, err := os.MkdirTemp(socketRoot(), "pg") //nolint:usetesting // the name of a socket must be short
@@ -69,14 +69,14 @@ func (p *Proxy) Address(schema string) string {
 	return (&Server{dir: p.dir}).Address(schema)
 }
 
-// Lose says what happens to the next commit.
+// Lose specifies what happens to the next commit.
 func (p *Proxy) Lose(loss Loss) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.loss = loss
 }
 
-// Deliver sends the commit that is late, and waits for the server's answer.
+// Deliver sends the delayed commit and waits for the server's response.
 func (p *Proxy) Deliver() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

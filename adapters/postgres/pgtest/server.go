@@ -20,14 +20,14 @@ const (
 	poolerPort = 6432
 )
 
-// Settings say how to start a server.
+// Settings specifies how to start a server.
 type Settings struct {
 	Pooled bool     // with a pgbouncer in front
-	Config []string // settings of the server, such as "max_connections=10"
-	Hosts  string   // from where clients may come besides the socket, such as "10.0.0.0/24"
+	Config []string // server settings, such as "max_connections=10"
+	Hosts  string   // where clients may connect from besides the socket, such as "10.0.0.0/24"
 }
 
-// Server is a running server. Its folder has the data and the sockets.
+// Server is a running server. Its directory contains the data and the sockets.
 type Server struct {
 	dir    string
 	args   []string    // how it was started
@@ -173,10 +173,10 @@ default_pool_size = 60
 
 func exists(path string) bool { _, err := os.Stat(path); return err == nil }
 
-// Crash ends the server as a power cut would, and starts it again.
+// Crash kills the server as a power failure would, and restarts it.
 func (s *Server) Crash() error { return s.Outage(func() {}) }
 
-// Outage is Crash, and calls meanwhile while the server is down.
+// Outage is like Crash, but calls the function meanwhile while the server is down.
 func (s *Server) Outage(meanwhile func()) error {
 	stop := exec.Command(filepath.Join(filepath.Dir(s.args[0]), "pg_ctl"), "stop", "-D", filepath.Join(s.dir, "data"), "-m", "immediate")
 	if out, err := asUser(stop, s.dir).CombinedOutput(); err != nil {
@@ -186,7 +186,7 @@ func (s *Server) Outage(meanwhile func()) error {
 	return s.run("server.log", s.args)
 }
 
-// Stop ends the server and removes its folder.
+// Stop stops the server and removes its directory.
 func (s *Server) Stop() {
 	for i := len(s.guards) - 1; i >= 0; i-- {
 		_ = s.guards[i].Close()
