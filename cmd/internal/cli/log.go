@@ -8,19 +8,21 @@ import (
 )
 
 // Logger returns the logger of a long-running command, which writes records of at least the given level to standard
-// error. A screen gets notes, and a file or a pipe gets key=value lines for programs (OUT-16.14).
-func (env *Env) Logger(level slog.Level) *slog.Logger {
+// error. A screen gets notes, and a file or a pipe gets key=value lines for programs (OUT-16.14). Those lines
+// always include the time, and notes do if showsTime is set.
+func (env *Env) Logger(level slog.Level, showsTime bool) *slog.Logger {
 	if env.IsScreen(env.Stderr) {
-		return slog.New(screenLog{env: env, level: level})
+		return slog.New(screenLog{env: env, level: level, showsTime: showsTime})
 	}
 	return slog.New(slog.NewTextHandler(env.Stderr, &slog.HandlerOptions{Level: level}))
 }
 
 // screenLog is a [slog.Handler] that prints each record as a note, with its attributes in parentheses.
 type screenLog struct {
-	env   *Env
-	level slog.Level
-	attrs []slog.Attr
+	env       *Env
+	level     slog.Level
+	showsTime bool
+	attrs     []slog.Attr
 }
 
 func (l screenLog) Enabled(_ context.Context, level slog.Level) bool { return level >= l.level }
@@ -39,7 +41,11 @@ func (l screenLog) Handle(_ context.Context, record slog.Record) error {
 	case record.Level >= slog.LevelWarn:
 		severity = "warning: "
 	}
-	l.env.Note("%s%s", severity, recordText(record, l.attrs...))
+	timestamp := ""
+	if l.showsTime {
+		timestamp = record.Time.Format("Jan 2 15:04:05 ")
+	}
+	l.env.Note("%s%s%s", timestamp, severity, recordText(record, l.attrs...))
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 )
 
 // Rules: OUT-16.14
@@ -16,12 +17,16 @@ func TestAScreenGetsLogRecordsAsNotes(t *testing.T) {
 	defer stderr.Close()
 	env := NewEnv(Program{Stderr: stderr, Getenv: func(string) string { return "" }})
 	env.global.human = true
-	log := env.Logger(slog.LevelInfo)
+	log := env.Logger(slog.LevelInfo, false)
 
 	log.Debug("accepted")
 	log.With("entry", "ob_1").Info("delivered", "verified", true)
 	log.Warn("a sweep failed", "err", "bad\x1b[2J")
 	log.Error("a callback panicked")
+	record := slog.NewRecord(time.Date(2026, time.March, 4, 9, 30, 5, 0, time.Local), slog.LevelWarn, "in error", 0)
+	if err := env.Logger(slog.LevelInfo, true).Handler().Handle(t.Context(), record); err != nil {
+		t.Fatal(err)
+	}
 
 	got, err := os.ReadFile(stderr.Name())
 	if err != nil {
@@ -30,6 +35,7 @@ func TestAScreenGetsLogRecordsAsNotes(t *testing.T) {
 	want := `tundish: delivered (entry=ob_1, verified=true)
 tundish: warning: a sweep failed (err=bad\u001b[2J)
 tundish: error: a callback panicked
+tundish: Mar 4 09:30:05 warning: in error
 `
 	if string(got) != want {
 		t.Errorf("the notes are %q, want %q", got, want)

@@ -134,7 +134,7 @@ func (f runFlags) options(cmd *cobra.Command, env *cli.Env) (o workerOptions, er
 	default:
 		err = cli.Usage("use debug, info, warn or error", "--log-level %q is unknown", f.level)
 	}
-	o.log = env.Logger(level)
+	o.log = env.Logger(level, !f.once)
 	return o, err
 }
 
