@@ -15,9 +15,9 @@ func CI(env *cli.Env) *cobra.Command {
 		Long: `Request the check results for the current commit, and return immediately. An
 agent runs this in its session after pushing, and then ends its turn.
 
-Mail wakes the session when the first check fails, and with the final verdict
-when all checks finish. The verdict lists any checks that failed, were skipped,
-are waiting for approval or aren't visible to tundish.
+Mail wakes the session as soon as any check fails, and delivers the final
+verdict when all checks finish. The verdict lists any checks that failed, were
+skipped, are waiting for approval or aren't visible to tundish.
 
 Until the checks pass, the request also covers reruns and the session's next
 push to the branch. It remains active while your machine is asleep or the Git

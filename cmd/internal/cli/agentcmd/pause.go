@@ -23,8 +23,9 @@ func Pause(env *cli.Env) *cobra.Command {
 		Use:   "pause [DURATION | --lift] [NAME | --subscription NAME]",
 		Short: "Pause wake-ups or a job subscription",
 		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d, starting
-now. The pause applies to all your sessions on this machine, including any that
-you start later. Pass NAME to pause only the sessions with that name or role.
+now. The pause applies to all your sessions on this machine or, if you pass
+NAME, only to those with that name or role. Either way, it also covers sessions
+that you start later.
 
 During a pause, mail is still delivered with prompts and tool calls, but it
 doesn't extend a turn. A paused session keeps its current jobs but doesn't take

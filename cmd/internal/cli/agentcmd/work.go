@@ -50,8 +50,8 @@ stops the program and returns its job to the queue.
 
 With --commit, a job is done only if it changed something, --check passes and
 git accepts the commit. After a failed check, a crash or a timeout, the next
-attempt continues with the same files. Work that is never finished is saved to a
-branch under unfinished/. The check and your git hooks run code that the agent
+attempt continues with the same files. Work that is left unfinished is saved to
+a branch under unfinished/. The check and your git hooks run code that the agent
 wrote, outside the agent's sandbox. If a git hook rejects the job's first line
 as a commit subject, the agent isn't started.
 

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-const pullJSONUsage = "print each status line and each item's text as a JSON object; to get the published JSON, use --jq .payload"
+const pullJSONUsage = "print one JSON object per line, for each status line and each item's text; to get the published JSON, use --jq .payload"
 
 // pullItemJSON is the JSON line of one item. It follows the status line of its subscription.
 type pullItemJSON struct {

@@ -25,7 +25,7 @@ func (f *TimeFlags) Define(cmd *cobra.Command, verb, noun string) {
 	action := verb + " the " + noun
 	cmd.Flags().StringVar(&f.delay, "delay", "", action+" after this `DURATION`, such as 90s or 2h")
 	cmd.Flags().StringVar(&f.at, "at", "", action+" at this `TIME`: a local time such as 17:00 or '2026-01-31 09:30', RFC 3339, or @ and Unix seconds")
-	cmd.Flags().StringVar(&f.expires, "expires", "", "expire the "+noun+" after this `DURATION`, or at a given time")
+	cmd.Flags().StringVar(&f.expires, "expires", "", "stop delivering the "+noun+" after this `DURATION`, or at a given time")
 }
 
 // Parse returns when a message becomes an item of its queue, and when it expires.

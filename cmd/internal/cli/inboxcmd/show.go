@@ -27,7 +27,7 @@ func Show(env *cli.Env) *cobra.Command {
 		Long: `Print one item. On a terminal, also show its state in each subscription, or why
 it hasn't been delivered. That explanation uses the current filters, because
 tundish doesn't record the results of earlier ones. A job's history lists its
-first and most recent failures, including errors, postponements and lost leases.
+first and most recent failures: errors, postponements and lost leases.
 
 When piped, the item and its acks are printed as indented JSON. --json adds
 "deliveries" and "history", which contain the details shown on a terminal. It

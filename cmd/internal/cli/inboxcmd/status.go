@@ -21,8 +21,9 @@ func Status(env *cli.Env) *cobra.Command {
 		Long: `On a terminal, show a one-screen overview. It starts with anything that needs
 your attention and the command to run next, followed by a row for each agent and
 pull request. It also explains why unread mail hasn't woken a session. If you've
-set up workers or queues, it shows how many jobs are done, running, waiting,
-retrying and dead, and the age of the oldest unfinished job.
+set up workers or queues, they are listed next, with the number of jobs that are
+done, running, waiting, retrying and dead, and the age of the oldest unfinished
+job.
 
 You are identified by TUNDISH_AS, or by your login name if that isn't set. --all
 shows everything, including sessions, subscriptions and leases.

@@ -50,7 +50,7 @@ the database exists but the subscription doesn't, the command fails.`,
 			return env.WithService(ctx, service.Command, func(s *service.Service) error { return wait(ctx, env, s, request, afterLook) })
 		},
 	})
-	cmd.Flags().BoolVar(&flags.due, "due", false, "wait on all of the subscriber's subscriptions that are due")
+	cmd.Flags().BoolVar(&flags.due, "due", false, "wait for an item in any of the subscriber's subscriptions that are due")
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO`")
 	cmd.Flags().StringVar(&flags.timeout, "timeout", "", "give up after this `DURATION`, such as 400ms or 10m")
 	env.AddJSON(cmd)
