@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 func (h *house) purge(p app.Purge) app.Purged {
@@ -53,6 +55,35 @@ func TestPurgeWorksInStepsAndKeepsNewItems(t *testing.T) {
 	}
 	if id := h.publish("q", "1"); id != 2503 {
 		t.Errorf("OBJ-1: the next id is %d", id)
+	}
+}
+
+// The first message has been imported from a server, where it was enqueued. The last one stands for a message that is
+// enqueued while a step runs, in a later second than the step's clock shows.
+// Rules: CARE-6.1, LIB-18.5
+func TestPurgeRemovesOnlyTheScheduledMessagesOfItsStart(t *testing.T) {
+	h := newHouse(t)
+	schedule := func(number, at int64) {
+		h.must(h.store.Update(t.Context(), func(w storage.Writer) error {
+			return w.Reschedule(inbox.Scheduled{Number: number, Queue: "q", Payload: []byte("1"), At: at})
+		}))
+	}
+	h.publish("q", "1")
+	schedule(storage.FirstLocklessNumber, 1)
+
+	meanwhile := sync.OnceFunc(func() { schedule(storage.FirstLocklessNumber+1, 1<<32) })
+	if done := h.purge(app.Purge{Queue: "q", Progress: func(int64) { meanwhile() }}); done != (app.Purged{Items: 1, Scheduled: 1}) {
+		t.Errorf("purged %+v", done)
+	}
+	var left []int64
+	h.must(h.store.View(t.Context(), func(r storage.Reader) error {
+		return r.Scheduled(storage.ScheduleQuery{}, func(s inbox.Scheduled) (bool, error) {
+			left = append(left, s.Number)
+			return true, nil
+		})
+	}))
+	if !slices.Equal(left, []int64{storage.FirstLocklessNumber + 1}) {
+		t.Errorf("the scheduled messages %v are left", left)
 	}
 }
 
