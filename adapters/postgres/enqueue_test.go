@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -348,6 +349,60 @@ func TestStartNewAndSeekPassOverMessagesThatStillWait(t *testing.T) {
 		if !slices.Equal(got, []string{"5"}) {
 			t.Errorf("after %s, the pull has %d items", name, len(got))
 		}
+	}
+}
+
+// Rules: LIB-18.5
+func TestStartNewNumbersMessagesOnlyIfItSetsAPosition(t *testing.T) {
+	for name, test := range map[string]struct {
+		share             inbox.Share
+		queue, subscriber string // of the first call
+		wantWaiting       string
+	}{
+		"the same subscriber":       {share: inbox.All, queue: "q", subscriber: "w", wantWaiting: "3"},
+		"another worker":            {share: inbox.One, queue: "q", subscriber: "other", wantWaiting: "3"},
+		"another subscriber":        {share: inbox.All, queue: "q", subscriber: "other"},
+		"a move from another queue": {share: inbox.One, queue: "other", subscriber: "w"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			c, rules := newEnqueuer(t, p.address), inbox.DefaultRules(test.queue)
+			rules.Share, rules.Start = test.share, inbox.StartNew
+			must(c.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: test.subscriber, Rules: &rules}))
+			leaveWaiting(t, c, "3", 1)
+
+			rules.Queue = "q"
+			must(c.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: &rules}))
+			p.hasPayloads(t, "scheduled", test.wantWaiting)
+		})
+	}
+}
+
+// Rules: LIB-18.5, CARE-6.2, CARE-6.6
+func TestPurgePlanCountsWaitingMessagesAsUnreadItems(t *testing.T) {
+	unread := []app.Unread{{Subscription: "s", Subscriber: "w", Items: 5}}
+	for name, test := range map[string]struct {
+		before int64
+		want   app.PurgePlan
+	}{
+		"everything":           {want: app.PurgePlan{Purged: app.Purged{Items: 5, Scheduled: 1}, Bytes: 8, Unread: unread}},
+		"before a past time":   {before: 1},
+		"before a future time": {before: 1 << 32, want: app.PurgePlan{Purged: app.Purged{Items: 5}, Bytes: 8, Unread: unread}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, ctx := newEnqueuer(t, direct(t).(place).address), t.Context()
+			must(c.Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "w", Rules: new(inbox.DefaultRules("q"))}))
+			must(c.Publish(ctx, app.Message{Queue: "q", Payload: []byte("0"), Release: inbox.When{In: 10_000}}))
+			leaveWaiting(t, c, "33", 3)
+
+			request := app.Purge{Queue: "q", Before: test.before}
+			if plan := must(app.InternalOf(c.Inbox).PlanPurge(ctx, request)); !reflect.DeepEqual(plan, test.want) {
+				t.Errorf("got the plan %+v, want %+v", plan, test.want)
+			}
+			if done := must(c.Purge(ctx, request)); done != test.want.Purged {
+				t.Errorf("purged %+v, want %+v", done, test.want.Purged)
+			}
+		})
 	}
 }
 
