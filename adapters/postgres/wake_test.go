@@ -246,6 +246,34 @@ func TestHintsAloneServeAConsumer(t *testing.T) {
 	nextJob(t, ids)
 }
 
+// A stall lets the hint go first, so each case is repeated until there is none. Each attempt has a new queue, whose
+// hints are not combined yet.
+// Rules: PG-11.8
+func TestHintLetsTheNextCallGoFirst(t *testing.T) {
+	for _, hasConsumer := range []bool{false, true} {
+		t.Run(fmt.Sprint("with a consumer: ", hasConsumer), func(t *testing.T) {
+			c, attempt := newPublisher(t, direct(t).(place).address), 0
+			eventually(t, "no hint comes between a publish and the next call", func() bool {
+				attempt++
+				queue := fmt.Sprint("q", attempt)
+				if hasConsumer {
+					c.await(t.Context(), t, queue, "a")
+				}
+				before := c.store.Hints()
+				if _, err := c.Publish(t.Context(), app.Message{Queue: queue, Payload: []byte("1")}); err != nil {
+					t.Fatal(err)
+				}
+				if _, err := c.store.Commits(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				hasYielded := c.store.Hints() == before
+				eventually(t, "the hint is sent", func() bool { return c.store.Hints() > before })
+				return hasYielded
+			})
+		})
+	}
+}
+
 // The limit grows with the time, so that a slow machine cannot fail the test.
 // Rules: PG-11.5
 func TestSaturatedPublisherSendsFewHints(t *testing.T) {

@@ -34,7 +34,7 @@ func (db *DB) startErrand() {
 		return
 	}
 	now := time.Now()
-	hintAt, hasHint := db.hints.nextAt()
+	hintAt, hasHint := db.nextHint()
 	registerAt, hasWaiter := db.nextRegistration()
 	hintIsDue := hasHint && !hintAt.After(now)
 	isDue := hintIsDue || hasWaiter && !registerAt.After(now)

@@ -45,6 +45,8 @@ type hints struct {
 	unsent         map[news]hint
 	paces          map[news]hintPace
 	suspendedUntil time.Time // after a failure; hints are dropped until then
+	queuedAt       time.Time // since when hints have been waiting to be sent
+	yielding       int       // this many more hints let callers go first; see [hinting.YieldUntil]
 	sent           int64     // the number of statements so far
 }
 
@@ -55,6 +57,9 @@ func (db *DB) Hint(topic string, why storage.Wakeup, count int) {
 	defer db.mu.Unlock()
 	n := news{topic, why}
 	woken := db.waiters.wake(why, func(w *storage.Waiter) bool { return slices.Contains(n.topics(), w.Topic) })
+	if len(woken) > 0 { // their turns need a connection at once
+		db.hints.yielding = max(db.hints.yielding, 1)
+	}
 	db.queueHint(n, hint{count, woken})
 }
 
@@ -78,6 +83,9 @@ func (db *DB) queueHint(n news, h hint) {
 	if time.Now().Before(db.hints.suspendedUntil) {
 		return
 	}
+	if len(db.hints.unsent) == 0 {
+		db.hints.queuedAt = time.Now()
+	}
 	earlier, isQueued := db.hints.unsent[n]
 	db.hints.unsent[n] = hint{earlier.count + h.count, append(earlier.woken, h.woken...)}
 	if !isQueued || db.errands.awaitConnection {
@@ -85,11 +93,18 @@ func (db *DB) queueHint(n news, h hint) {
 	}
 }
 
-// nextAt returns when the next hint is due. ok is false if there is none.
-func (h *hints) nextAt() (at time.Time, ok bool) {
+// nextHint returns when the next hint is due. ok is false if there is none. The caller holds db.mu.
+func (db *DB) nextHint() (at time.Time, ok bool) {
+	h := &db.hints
 	for n := range h.unsent {
 		if due := h.paces[n].nextAt; !ok || due.Before(at) {
 			at, ok = due, true
+		}
+	}
+	if ok && h.yielding > 0 && len(db.idle) == 1 {
+		only := db.idle[0]
+		if end := hinting.YieldUntil(h.queuedAt, only.idleSince, only.socket.roundTripTime()); end.After(at) {
+			at = end
 		}
 	}
 	return at, ok
@@ -110,6 +125,10 @@ func (db *DB) sendHints(conn *connection, dueBy time.Time) {
 
 	db.mu.Lock()
 	defer db.mu.Unlock()
+	db.hints.yielding = max(0, db.hints.yielding-1)
+	if hasDelayedCaller := db.errands.waitingCallers > 0; hasDelayedCaller {
+		db.hints.yielding = hinting.YieldingHints
+	}
 	switch {
 	case err != nil:
 		db.hints.suspend(pauseAfter(err))
@@ -138,6 +157,7 @@ func (db *DB) takeHints(dueBy time.Time) (taken []news, calls []string) {
 	}
 	if len(taken) > 0 {
 		db.hints.sent++
+		db.hints.queuedAt = time.Now()
 	}
 	return taken, calls
 }

@@ -28,3 +28,24 @@ func TestPauseGrowsWhileHintsAreWasted(t *testing.T) {
 		}
 	}
 }
+
+// Rules: PG-11.8
+func TestHintYieldsUntilTheConnectionIsUnused(t *testing.T) {
+	const ms = time.Millisecond
+	queuedAt := time.Unix(1000, 0)
+	for _, test := range []struct {
+		name                       string
+		idleSince, roundTrip, want time.Duration
+	}{
+		{"the publish has just returned the connection", 0, ms, ms},
+		{"the connection has long been idle", -50 * ms, ms, -49 * ms},
+		{"more calls have followed", 10 * ms, ms, 11 * ms},
+		{"the calls do not end", 500 * ms, ms, 25 * ms},
+		{"the server is distant", 500 * ms, 10 * ms, 80 * ms},
+		{"the server is very distant", 500 * ms, 100 * ms, MaxPause},
+	} {
+		if got := YieldUntil(queuedAt, queuedAt.Add(test.idleSince), test.roundTrip).Sub(queuedAt); got != test.want {
+			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
+		}
+	}
+}
