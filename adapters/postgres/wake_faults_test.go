@@ -240,6 +240,23 @@ func TestWaiterIsWokenAfterAFailover(t *testing.T) {
 	wakesSoon(t, publisher, w)
 }
 
+// Other calls avoid the listener, so only registrations can reveal that a proxy has lost its session.
+// Rules: PG-11.7
+func TestRegistrationsUseTheListener(t *testing.T) {
+	p := direct(t).(place)
+	newPublisher(t, p.address)
+	c := newClient(t, p.address+"_two")
+	err := c.store.View(t.Context(), func(storage.Reader) error { _, err := c.store.Commits(t.Context()); return err })
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.await(t.Context(), t, "q", "first")
+	c.await(t.Context(), t, "q", "second")
+	if n := p.server.Query(t, listenerLocks+" AND query LIKE '%second%'", p.schema+"_two"); n != "1" {
+		t.Error("the listener has not carried the second registration")
+	}
+}
+
 // dialSocket connects to the server's Unix socket until the end of the test.
 func dialSocket(ctx context.Context, folder string) (net.Conn, error) {
 	server, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(folder, ".s.PGSQL.5432"))

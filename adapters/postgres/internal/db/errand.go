@@ -2,6 +2,7 @@ package db
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -46,12 +47,22 @@ func (db *DB) startErrand() {
 	case e.awaitConnection:
 	case isDue:
 		e.running = make(chan struct{})
-		go db.runErrand(db.popIdle(), hintIsDue)
+		go db.runErrand(db.popForErrand(hintIsDue), hintIsDue)
 	case hasHint && (!hasWaiter || hintAt.Before(registerAt)):
 		db.startErrandIn(hintAt.Sub(now))
 	case hasWaiter:
 		db.startErrandIn(registerAt.Sub(now))
 	}
+}
+
+// popForErrand is like popIdle, but registrations prefer the listener. Otherwise that might never be used, and nothing
+// would notice that a proxy has lost its session. The caller holds db.mu.
+func (db *DB) popForErrand(sendsHints bool) *connection {
+	if i := slices.Index(db.idle, db.listener); i >= 0 && !sendsHints {
+		db.idle = slices.Delete(db.idle, i, i+1)
+		return db.listener
+	}
+	return db.popIdle()
 }
 
 // startErrandIn sets the timer. The caller holds db.mu.
@@ -112,6 +123,11 @@ func (db *DB) connectForHints() *connection {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*errandTimeout)
 	defer cancel()
 	conn, err := db.dial(ctx)
+	if err == nil {
+		if err = db.checkServer(conn); err != nil { // callers will use the connection too
+			conn.close()
+		}
+	}
 	if err != nil {
 		db.mu.Lock()
 		defer db.mu.Unlock()
