@@ -23,6 +23,8 @@ type enqueueCall struct {
 // The message gets its id when a worker takes it, or else from this Inbox within a second. Until then it is listed as a
 // scheduled message that is due. The messages that one goroutine gives to Enqueue, Publish and PublishAll of this Inbox
 // become items in that order. A Publish that follows an Enqueue to its queue takes a few more round trips for that.
+// A Publish through another Inbox, such as that of another process, can overtake the message if more than 500 messages
+// or 16 MiB are waiting for ids, even if both have the same key.
 //
 // Enqueue simply publishes if the message has a dedupe id or a Release time, or goes to a mailbox. It also does so on
 // other stores, through a wrapper of the store, and with an [Options.Clock] of your own.

@@ -139,6 +139,22 @@ func TestOneCallersJobsKeepTheirOrderAcrossBothCalls(t *testing.T) {
 	p.hasPayloads(t, "item", want+" 2003")
 }
 
+// Rules: LIB-18.3
+func TestMessageOfATransactionKeepsItsPlaceAmongEnqueuedOnes(t *testing.T) {
+	p := direct(t).(place)
+	c, ctx := newEnqueuer(t, p.address), t.Context()
+	inTransaction := must(c.Prepare(ctx, app.Message{Queue: "q", Payload: []byte("4")}))
+	conn := connectTo(t, p)
+	must(c.store.ScheduleIn(ctx, conn.QueryRow, must(c.Prepare(ctx, app.Message{Queue: "other", Payload: []byte("0")})).Scheduled)) // the first takes the lock
+	p.whileLocked(t, func() {
+		c.enqueue(t, "3")
+		must(c.store.ScheduleIn(ctx, conn.QueryRow, inTransaction.Scheduled))
+		c.enqueue(t, "5")
+	})
+	app.InternalOf(c.Inbox).FinishEnqueues()
+	p.hasPayloads(t, "item", "1 2 3 4 5")
+}
+
 // Rules: LIB-18.1, LIB-18.3
 func TestConcurrentCallersEachKeepTheirOrder(t *testing.T) {
 	const callers, calls = 8, 60
