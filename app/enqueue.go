@@ -20,8 +20,9 @@ type enqueueCall struct {
 // call returns, and errors mean the same. On PostgreSQL, the call does not wait for other writers, so it is much faster
 // when many processes publish at once (LIB-18).
 //
-// The message gets its id when a worker takes it, or else from this Inbox within a second. Until then it is listed as a
-// scheduled message that is due. The messages that one goroutine gives to Enqueue, Publish and PublishAll of this Inbox
+// The message gets its id when a worker takes it, or else from this Inbox within a second, unless a backlog
+// comes first. Until then it is listed as a scheduled message that is due.
+// The messages that one goroutine gives to Enqueue, Publish and PublishAll of this Inbox
 // become items in that order. A Publish that follows an Enqueue to its queue takes a few more round trips for that.
 // A Publish through another Inbox, such as that of another process, can overtake the message if more than 500 messages
 // or 16 MiB are waiting for ids, even if both have the same key.

@@ -18,6 +18,9 @@ const (
 	// already waiting at the previous one. So it takes no lock while workers keep up, and no message waits for much
 	// longer than two pauses (LIB-18.4).
 	numberingPause = 400 * time.Millisecond
+	// checksLeftToOthers is how many checks a process skips after it has seen another one number a backlog. On a busy
+	// server, a batch can take longer than a pause, and the other would seem to have stopped.
+	checksLeftToOthers = 3
 	// maxNumberingPause limits the pause, which doubles after each failure.
 	maxNumberingPause = 8 * time.Second
 	// lastNumberingTime limits how long FinishEnqueues waits for the store.
@@ -39,6 +42,10 @@ type enqueuedQueue struct {
 	all      enqueuedPrefix // all messages so far
 	overdue  enqueuedPrefix // those that the next check numbers
 	numbered int64          // the messages up to this count have become items
+
+	// Only the checks use these, so they need no lock.
+	watch        backlogWatch
+	checksToSkip int
 }
 
 // enqueuedPrefix stands for the first messages that an Inbox has enqueued to a queue.
@@ -118,6 +125,7 @@ func (e *enqueuedQueues) endRun(givesUp bool) bool {
 }
 
 // numberOverdue is one check. With all, it also numbers the messages that have been enqueued since the previous one.
+// Otherwise it leaves a backlog to a process that is numbering it already.
 func (in *Inbox) numberOverdue(ctx context.Context, all bool) error {
 	e := in.enqueued
 	e.mu.Lock()
@@ -132,7 +140,14 @@ func (in *Inbox) numberOverdue(ctx context.Context, all bool) error {
 
 	var firstFailure error
 	for name, q := range queues {
-		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name]))
+		watch := &q.watch
+		if all {
+			watch = nil
+		} else if q.checksToSkip > 0 {
+			q.checksToSkip--
+			continue
+		}
+		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name], watch))
 	}
 	return firstFailure
 }
@@ -151,12 +166,12 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 	if q == nil {
 		return nil
 	}
-	return in.numberEnqueuedThrough(ctx, queue, q, all)
+	return in.numberEnqueuedThrough(ctx, queue, q, all, nil)
 }
 
 // numberEnqueuedThrough is [Inbox.releaseThrough], unless another goroutine has done that meanwhile. It forgets the
 // queue if no message is left.
-func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix) error {
+func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix, watch *backlogWatch) error {
 	select {
 	case q.slot <- struct{}{}:
 		defer func() { <-q.slot }()
@@ -168,12 +183,19 @@ func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enq
 	isDone, all := q.numbered >= through.count, q.all
 	e.mu.Unlock()
 	if isDone {
+		if watch != nil { // what others release before the next check need not be a backlog
+			*watch = backlogWatch{}
+		}
 		return nil
 	}
 
-	next, err := in.releaseThrough(ctx, queue, through.end)
+	next, err := in.releaseThrough(ctx, queue, through.end, watch)
 	if err != nil {
 		return err
+	}
+	if isLeftToOthers := !through.end.isBefore(next); isLeftToOthers {
+		q.checksToSkip = checksLeftToOthers
+		return nil
 	}
 
 	e.mu.Lock()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -34,6 +35,7 @@ type enqueuingStore struct {
 	views, updates, enqueues atomic.Int64
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
+	beforeUpdate             func()
 }
 
 func (s *enqueuingStore) Capabilities() storage.Capabilities {
@@ -50,6 +52,9 @@ func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error
 
 func (s *enqueuingStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
 	s.updates.Add(1)
+	if s.beforeUpdate != nil {
+		s.beforeUpdate()
+	}
 	return s.Store.Update(ctx, fn)
 }
 
@@ -188,6 +193,54 @@ func TestNumberingTakesNoLockWhileOthersKeepUp(t *testing.T) {
 			e.t.Errorf("the inbox has taken the lock %d times; the error is %v", n, err)
 		}
 	})
+}
+
+// Rules: LIB-18.4
+func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		other, err := app.NewInternal(app.Options{Store: e.store.Store, Expressions: jq.New(), Payloads: payload.New()})
+		if err != nil {
+			e.t.Fatal(err)
+		}
+		releaseBatch := func() {
+			if _, err := other.Publish(e.t.Context(), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
+				e.t.Error(err)
+			}
+		}
+
+		e.enqueue(1, 6*inbox.MaxRelease)
+		e.store.beforeUpdate = sync.OnceFunc(releaseBatch) // the other gets the lock first
+		for e.store.updates.Load() == 0 {
+			e.wait(time.Millisecond)
+		}
+		e.awaitsIDs(5 * inbox.MaxRelease)
+
+		for range 4 {
+			releaseBatch()
+			e.wait(500 * time.Millisecond)
+		}
+		e.awaitsIDs(inbox.MaxRelease)
+		if n := e.store.updates.Load(); n != 1 {
+			e.t.Errorf("the inbox has taken the lock %d times", n)
+		}
+
+		e.wait(4 * time.Second)
+		e.awaitsIDs(0)
+	})
+}
+
+func (e *enqueuer) awaitsIDs(want int) {
+	e.t.Helper()
+	got := 0
+	err := e.store.Store.View(e.t.Context(), func(r storage.Reader) error {
+		return r.Scheduled(storage.ScheduleQuery{Queue: "q"}, func(inbox.Scheduled) (bool, error) {
+			got++
+			return true, nil
+		})
+	})
+	if err != nil || got != want {
+		e.t.Errorf("%d messages await their ids, with the error %v; want %d", got, err, want)
+	}
 }
 
 // Rules: LIB-18.3, LIB-18.4

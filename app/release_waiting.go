@@ -18,28 +18,63 @@ func (p place) isBefore(other place) bool {
 	return p.at < other.at || p.at == other.at && p.number < other.number
 }
 
+// firstDue returns the place of a queue's first due message, or the highest place if there is none.
+func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
+	first = place{at: math.MaxInt64, number: math.MaxInt64}
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
+	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+		first = placeOf(s)
+		return false, nil
+	})
+	return first, err
+}
+
+// backlogWatch lets a process see that another is releasing a queue's messages, and leave them to it. Waiting for the
+// lock would not help, and would slow the other down, because a server keeps deleted rows for each waiting transaction.
+type backlogWatch struct {
+	first place // the first due message at the previous look; zero if there was none, or this process has released it
+}
+
+// seesOthers records the first due message, and reports whether others have released any since the previous look.
+func (w *backlogWatch) seesOthers(first place) bool {
+	hasAdvanced := w.first != (place{}) && w.first.isBefore(first)
+	w.first = first
+	return hasAdvanced
+}
+
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
-// transactions as that takes. It returns the place of the next due message, which is the highest place if there is none.
-func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (next place, _ error) {
+// transactions as that takes. With a watch, it stops as soon as others do that work. It returns [Inbox.firstDue].
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place, watch *backlogWatch) (next place, _ error) {
 	for {
-		isDue := false
-		err := in.store.View(ctx, func(r txn.Reader) error {
-			next, isDue = place{at: math.MaxInt64, number: math.MaxInt64}, false
-			query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
-			return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-				next, isDue = placeOf(s), true
-				return false, nil
-			})
+		err := in.store.View(ctx, func(r txn.Reader) (err error) {
+			next, err = in.firstDue(r, queue)
+			return err
 		})
 		if err != nil {
 			return place{}, err
 		}
-		if !isDue || through.isBefore(next) {
+		isLeftToOthers := watch != nil && watch.seesOthers(next)
+		if isLeftToOthers || through.isBefore(next) {
 			return next, nil
 		}
 
-		if err := in.releaseBatch(ctx, queue); err != nil {
+		isSuperseded := false // while this process waited for the lock
+		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (bool, error) {
+			if watch == nil {
+				return false, nil
+			}
+			first, err := in.firstDue(r, queue)
+			isSuperseded = next.isBefore(first)
+			return isSuperseded, err
+		})
+		if err != nil {
 			return place{}, err
+		}
+		if isSuperseded {
+			continue
+		}
+		if watch != nil {
+			*watch = backlogWatch{}
 		}
 		in.notifier.announce(queue)
 	}
@@ -50,7 +85,8 @@ const regularReleaseSeconds = 10
 
 // releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
 // done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
-func (in *Inbox) releaseBatch(ctx context.Context, queue string) error {
+// A regular transaction first calls skips, as in [insertion].
+func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
 	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
 	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
 		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
@@ -59,7 +95,7 @@ func (in *Inbox) releaseBatch(ctx context.Context, queue string) error {
 		}
 		in.releaseRefusedAt.Store(in.now())
 	}
-	return in.releaseRegularly(ctx, queue)
+	return in.releaseRegularly(ctx, queue, skips)
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
@@ -89,7 +125,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if err != nil || last == (place{}) {
 		return err
 	}
-	_, err = in.releaseThrough(ctx, queue, last)
+	_, err = in.releaseThrough(ctx, queue, last, nil)
 	return err
 }
 
