@@ -84,7 +84,7 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 	}
 	for _, call := range calls {
 		call.isStored = done.Stored
-		in.awaitID(call.draft.queue, last)
+		in.awaitID(call.draft.queue, last) //nolint:contextcheck // the numbering must outlive this call
 	}
 	return done.Stored, err
 }
