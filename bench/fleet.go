@@ -170,31 +170,41 @@ func (rounds fleetRounds) cell(format string, figure func(round int) float64) st
 const (
 	ourReplica = iota
 	pollingRiver
+	rarelyPollingRiver
 	shippedRiver
 	earlierReplica
 	enqueuingReplica
 	replicaKinds
 )
 
-// measure prints the row, and the rates of its rounds on standard error.
-func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
+// paths returns the program of each kind, or an empty path if the row leaves that kind out.
+func (r fleetRow) paths(programs fleetPrograms) [replicaKinds]string {
 	paths := [replicaKinds]string{ourReplica: programs.ours, earlierReplica: programs.earlier}
 	if r.river {
 		paths[pollingRiver], paths[shippedRiver] = programs.river, programs.river
 	}
+	if hasWorkers := !strings.Contains(r.words, "alone"); r.river && hasWorkers {
+		paths[rarelyPollingRiver] = programs.river
+	}
 	if r.enqueue {
 		paths[enqueuingReplica] = programs.ours
 	}
+	return paths
+}
 
+// measure prints the row, and the rates of its rounds on standard error.
+func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
 	var results [replicaKinds]fleetRounds
 	var rates [replicaKinds][]float64
 	for range o.fleet {
-		for kind, program := range paths {
+		for kind, program := range r.paths(programs) {
 			if program == "" {
 				continue
 			}
 			run := &fleetRun{fleetRow: r, program: program, isRiver: program == programs.river, options: o}
 			switch kind {
+			case rarelyPollingRiver:
+				run.words += " rarely"
 			case shippedRiver:
 				run.words += " shipped"
 			case enqueuingReplica:
@@ -221,8 +231,10 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 
 func fleetColumns(earlier string) []string {
 	return []string{
-		"tundish", "River without notifications", "ratio", "River as shipped", "ratio", earlier, "ratio", "Enqueue", "÷ the faster River",
-		"ms to publish", "River without notifications", "River as shipped", earlier, "Enqueue", "round trips a job", "under the lock", "ms to start",
+		"tundish", "River without notifications", "ratio", "River polling once a second", "ratio", "River as shipped", "ratio",
+		earlier, "ratio", "Enqueue", "÷ the fastest River",
+		"ms to publish", "River without notifications", "River polling once a second", "River as shipped", earlier, "Enqueue",
+		"round trips a job", "under the lock", "ms to start",
 	}
 }
 
@@ -248,12 +260,21 @@ func fleetCells(results [replicaKinds]fleetRounds) (cells []string) {
 	)
 }
 
-// enqueueCells returns the rate with Enqueue, and its ratio to the faster River of the same round.
+// enqueueCells returns the rate with Enqueue, and its ratio to the fastest River of the same round.
 func enqueueCells(results [replicaKinds]fleetRounds) []string {
-	rounds, polling, shipped := results[enqueuingReplica], results[pollingRiver], results[shippedRiver]
+	rounds := results[enqueuingReplica]
+	fastestRiver := func(round int) (rate float64) {
+		for _, river := range results[pollingRiver : shippedRiver+1] {
+			if len(river) > 0 {
+				rate = max(rate, river[round].rate)
+			}
+		}
+		return rate
+	}
+
 	rate, ratio := rounds.cell("%.0f", func(i int) float64 { return rounds[i].rate }), ""
-	if len(polling) > 0 {
-		ratio = rounds.cell("%.2f", func(i int) float64 { return rounds[i].rate / max(polling[i].rate, shipped[i].rate) })
+	if len(results[pollingRiver]) > 0 {
+		ratio = rounds.cell("%.2f", func(i int) float64 { return rounds[i].rate / fastestRiver(i) })
 	}
 	return []string{rate, ratio}
 }

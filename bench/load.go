@@ -34,7 +34,7 @@ func loadRows() []loadRow {
 		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "700"},
 		{"Enqueue, 1 goroutine", "enqueue", "publish", 1, "1", "2000"},
 		{"Enqueue, 16 goroutines", "enqueue", "publish", 1, "16", "2000"},
-		{"Enqueue, 16 processes of 1 goroutine", "enqueue", "publish", 16, "1", "4000"},
+		{"Enqueue, 16 processes of 1 goroutine", "enqueue", "publish", 16, "1", "10000"},
 		{"in transactions, 1 goroutine", "tx", "tx", 1, "1", "700"},
 		{"in transactions, 16 goroutines", "tx", "tx", 1, "16", "700"},
 		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},

@@ -24,7 +24,7 @@ func numbered(job int) event { return event{small.Action, job, small.Text} }
 // replica does what bench/replica does, with the same arguments and output. River stores results
 // in the background, which is its fastest way.
 func replica(ctx context.Context, address, words string, first, amount int) error {
-	pool, err := pgxpool.New(ctx, address+"&pool_max_conns=10")
+	pool, err := pgxpool.New(ctx, address+"&pool_max_conns=12") // as tundish has by default
 	if err != nil {
 		return err
 	}
@@ -62,6 +62,11 @@ func replicaClient(pool *pgxpool.Pool, words string) (*river.Client[pgx.Tx], err
 	workers := river.NewWorkers()
 	config := workingConfig(workers, maxWorkers)
 	config.FetchCooldown, config.FetchPollInterval = time.Hour, time.Hour // each queue has its own for fetching
+	if strings.Contains(words, "rarely") {                                // this starts jobs later, but leaves more processor time for them
+		queue := config.Queues[river.QueueDefault]
+		queue.FetchPollInterval = river.FetchPollIntervalDefault
+		config.Queues[river.QueueDefault] = queue
+	}
 	if strings.Contains(words, "shipped") {
 		config = &river.Config{Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: maxWorkers}}}
 	}
