@@ -62,7 +62,9 @@ func replicaClient(pool *pgxpool.Pool, words string) (*river.Client[pgx.Tx], err
 	workers := river.NewWorkers()
 	config := workingConfig(workers, maxWorkers)
 	config.FetchCooldown, config.FetchPollInterval = time.Hour, time.Hour // each queue has its own for fetching
-	if strings.Contains(words, "rarely") {                                // this starts jobs later, but leaves more processor time for them
+
+	// Rare polls start jobs later, but leave more processor time for them.
+	if strings.Contains(words, "rarely") {
 		queue := config.Queues[river.QueueDefault]
 		queue.FetchPollInterval = river.FetchPollIntervalDefault
 		config.Queues[river.QueueDefault] = queue
