@@ -92,6 +92,9 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	}
 
 	for _, path := range reserved {
+		if path == folder {
+			return "other programs keep files there"
+		}
 		if settings.Within(path, folder) {
 			return "it would also contain " + path
 		}

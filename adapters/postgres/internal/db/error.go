@@ -196,9 +196,9 @@ func connectionProblem(err error, requiresTLS bool) problem {
 	case errors.As(err, &invalidCertificate) && invalidCertificate.Reason == x509.Expired:
 		return problem{domain.Denied, "the server's certificate has expired or is not valid yet", "renew it, and look at the clocks"}
 	case errors.As(err, &unknownAuthority):
-		return problem{domain.Denied, "the server's certificate is signed by an unknown authority", "name the file of its authority with ?sslrootcert=FILE"}
+		return problem{domain.Denied, "the server's certificate is signed by an unknown authority", "add the parameter sslrootcert=FILE to the URL, with the CA's certificate as FILE"}
 	case errors.As(err, &wrongHostname):
-		return problem{domain.Denied, "the server's certificate is for another host", "use the name that is in the certificate, or check only its authority with ?sslmode=verify-ca&sslrootcert=FILE"}
+		return problem{domain.Denied, "the server's certificate is for another host", "use the name that is in the certificate, or verify only its CA with the parameters sslmode=verify-ca&sslrootcert=FILE"}
 	case errors.As(err, &unverified):
 		return problem{domain.Denied, "the server's certificate is not valid", "renew it"}
 	case requiresTLS && strings.Contains(err.Error(), "server refused TLS connection"):
