@@ -148,7 +148,7 @@ func TestMessageOfATransactionKeepsItsPlaceAmongEnqueuedOnes(t *testing.T) {
 	must(c.store.ScheduleIn(ctx, conn.QueryRow, must(c.Prepare(ctx, app.Message{Queue: "other", Payload: []byte("0")})).Scheduled)) // the first takes the lock
 	p.whileLocked(t, func() {
 		c.enqueue(t, "3")
-		must(c.store.ScheduleIn(ctx, conn.QueryRow, inTransaction.Scheduled))
+		must(c.store.ScheduleIn(t.Context(), conn.QueryRow, inTransaction.Scheduled))
 		c.enqueue(t, "5")
 	})
 	app.InternalOf(c.Inbox).FinishEnqueues()

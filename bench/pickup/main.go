@@ -67,7 +67,7 @@ func main() {
 	}
 }
 
-func printTable(ctx context.Context, o options) error {
+func printTable(ctx context.Context, o options) (err error) {
 	server, err := url.Parse(o.server)
 	if err != nil || o.server == "" {
 		return errors.New("no server is given; run BENCH='go run ./bench/pickup' sh bench/server.sh")
@@ -82,7 +82,7 @@ func printTable(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	ours, river, err := libraries(ctx, dir, o.server)
 	if err != nil {
 		return err

@@ -62,10 +62,10 @@ func publishInTransactions(ctx context.Context, box *tundish.Inbox, address stri
 	if err != nil {
 		return err
 	}
-	defer conn.Close(ctx)
-	return publishEach(func(m tundish.Message) error {
+	err = publishEach(func(m tundish.Message) error {
 		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { _, err := box.PublishTx(ctx, tx, m); return err })
 	})
+	return errors.Join(err, conn.Close(ctx))
 }
 
 func publishEach(publish func(tundish.Message) error) error {

@@ -95,6 +95,8 @@ func (db *DB) stopErrands() (wasFirst bool) {
 }
 
 // runErrand sends the hints that are due, or else registers the waiters. It connects if conn is nil.
+//
+//nolint:contextcheck,nolintlint // an errand outlives the call that has caused it; contextcheck reads this itself
 func (db *DB) runErrand(conn *connection, sendsHints bool) {
 	if conn == nil {
 		conn = db.connectForHints()

@@ -9,13 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// RPC returns the command tundish rpc.
-func RPC(env *cli.Env) *cobra.Command {
-	var as string
-	cmd := &cobra.Command{
-		Use:   "rpc [--as WHO]",
-		Short: "Serve the inbox to a program in any language (JSON-RPC)",
-		Long: `Serve the inbox to a program written in any language. The program starts this
+const rpcHelp = `Serve the inbox to a program written in any language. The program starts this
 command once and writes JSON-RPC 2.0 requests to its standard input, one per
 line. Each response is one line on standard output. The command stops when
 standard input is closed, or on SIGTERM or SIGINT.
@@ -70,7 +64,15 @@ with its "states". cancel deletes the jobs that haven't run yet, and returns
 
 WHO is the subscriber or sender for calls that omit "as". It defaults to
 TUNDISH_AS, then the session of the agent that runs the program, then your login
-name. For consume, the default is "worker".`,
+name. For consume, the default is "worker".`
+
+// RPC returns the command tundish rpc.
+func RPC(env *cli.Env) *cobra.Command {
+	var as string
+	cmd := &cobra.Command{
+		Use:   "rpc [--as WHO]",
+		Short: "Serve the inbox to a program in any language (JSON-RPC)",
+		Long:  rpcHelp,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"publish",
     "params":{"queue":"ci","payload":{"ok":false}}}' | tr -d '\n' | tundish rpc`,
 		Args: cli.Operands(),

@@ -24,13 +24,7 @@ type sendFlags struct {
 	times            inboxcmd.TimeFlags
 }
 
-// Send returns the command tundish send.
-func Send(env *cli.Env) *cobra.Command {
-	var flags sendFlags
-	cmd := &cobra.Command{
-		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION | --delay DURATION]",
-		Short: "Send a message to an agent or a person",
-		Long: `Send a message to an agent or a person, and print its id. If TEXT is omitted or
+const sendHelp = `Send a message to an agent or a person, and print its id. If TEXT is omitted or
 is -, the message is read from standard input. Put TEXT in single quotes so that
 the shell doesn't expand backticks or $.
 
@@ -53,7 +47,15 @@ answer first.
 "scheduled N", along with the local time if the output is a terminal. Use
 "tundish list --scheduled" to see the message, and "tundish unschedule N" to
 cancel it. To set a reminder, schedule a message to yourself. You can't combine
---wait with --delay, --at or --dedupe.`,
+--wait with --delay, --at or --dedupe.`
+
+// Send returns the command tundish send.
+func Send(env *cli.Env) *cobra.Command {
+	var flags sendFlags
+	cmd := &cobra.Command{
+		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION | --delay DURATION]",
+		Short: "Send a message to an agent or a person",
+		Long:  sendHelp,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
   tundish send reviewer 'look at the deploy' --delay 20m --expires 2h

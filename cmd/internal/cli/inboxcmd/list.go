@@ -22,13 +22,7 @@ type listFlags struct {
 	parked              bool
 }
 
-// List returns the command tundish list.
-func List(env *cli.Env) *cobra.Command {
-	var flags listFlags
-	cmd := cli.ReadOnly(&cobra.Command{
-		Use:   "list [QUEUE]",
-		Short: "List the queues, or the items of a queue",
-		Long: `List the queues and their item counts. With QUEUE, list that queue's most recent
+const listHelp = `List the queues and their item counts. With QUEUE, list that queue's most recent
 items, oldest first. Listing doesn't mark anything as read.
 
 On a terminal, the output is a table that shows which jobs are waiting, running,
@@ -44,7 +38,15 @@ applies to each subscription separately. Use "tundish unpark" to retry them.
 terminal, it prints a table with local times. In JSON, "scheduled" is the number
 to pass to "tundish unschedule", and "at" is the time in Unix seconds. Periodic
 jobs from Go programs are listed afterward with their next run times, in a
-second table on a terminal and on standard error otherwise.`,
+second table on a terminal and on standard error otherwise.`
+
+// List returns the command tundish list.
+func List(env *cli.Env) *cobra.Command {
+	var flags listFlags
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "list [QUEUE]",
+		Short: "List the queues, or the items of a queue",
+		Long:  listHelp,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds

@@ -28,13 +28,7 @@ type publishFlags struct {
 	lines, raw             bool
 }
 
-// Publish returns the command tundish publish.
-func Publish(env *cli.Env) *cobra.Command {
-	var flags publishFlags
-	cmd := &cobra.Command{
-		Use:   "publish QUEUE [JSON]",
-		Short: "Publish a JSON item to a queue and print its id",
-		Long: `Publish a JSON item to a queue, and print its id once the item is on disk.
+const publishHelp = `Publish a JSON item to a queue, and print its id once the item is on disk.
 
 An agent receives the item if it subscribes to QUEUE, even if it subscribes
 later (see "tundish subscribe"). Use "tundish show ID" to see who hasn't pulled
@@ -53,7 +47,15 @@ combine --raw with --lines, each non-blank line becomes an item.
 cancel one.
 
 With --expires, the item is no longer delivered once it expires. Subscribers
-that missed it see it in their dropped= count.`,
+that missed it see it in their dropped= count.`
+
+// Publish returns the command tundish publish.
+func Publish(env *cli.Env) *cobra.Command {
+	var flags publishFlags
+	cmd := &cobra.Command{
+		Use:   "publish QUEUE [JSON]",
+		Short: "Publish a JSON item to a queue and print its id",
+		Long:  publishHelp,
 		Example: `  tundish publish ci '{"repo":"web","ok":false}' --key ci:web
   curl -s https://example.com/event.json | tundish publish events
   tundish publish events --lines --key-jq .repo <events.ndjson
