@@ -50,19 +50,7 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		err = fillQueue(ctx, mail, fmt.Sprint("q", q), items)
 	}
 
-	var sent atomic.Int64
-	publish := func(client, _ int) error {
-		m := app.Message{Queue: "q" + strconv.Itoa(client%queues), Payload: []byte(small())}
-		if what == "dedupe" {
-			m.Dedupe = fmt.Sprint(os.Getpid(), sent.Add(1))
-		}
-		if what == "enqueue" {
-			return mail.Enqueue(ctx, m)
-		}
-		_, err := mail.Publish(ctx, m)
-		return err
-	}
-
+	publish := loadPublisher(ctx, mail, what, queues)
 	for i := 0; i < warmUp && err == nil && what != "work"; i++ {
 		err = publish(i, i)
 	}
@@ -80,6 +68,22 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		return soak(ctx, mail, path, length, clients, what == "soak-workers", publish)
 	default:
 		return publishFor(length, clients, publish, finish)
+	}
+}
+
+// loadPublisher returns the function with which a client of [load] stores one job.
+func loadPublisher(ctx context.Context, mail *app.Inbox, what string, queues int) func(client, _ int) error {
+	var sent atomic.Int64
+	return func(client, _ int) error {
+		m := app.Message{Queue: "q" + strconv.Itoa(client%queues), Payload: []byte(small())}
+		if what == "dedupe" {
+			m.Dedupe = fmt.Sprint(os.Getpid(), sent.Add(1))
+		}
+		if what == "enqueue" {
+			return mail.Enqueue(ctx, m)
+		}
+		_, err := mail.Publish(ctx, m)
+		return err
 	}
 }
 
