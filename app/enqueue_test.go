@@ -208,8 +208,8 @@ func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
 			}
 		}
 
-		e.enqueue(1, 6*inbox.MaxRelease)
 		e.store.beforeUpdate = sync.OnceFunc(releaseBatch) // the other gets the lock first
+		e.enqueue(1, 6*inbox.MaxRelease)
 		for e.store.updates.Load() == 0 {
 			e.wait(time.Millisecond)
 		}
