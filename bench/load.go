@@ -35,6 +35,7 @@ func loadRows() []loadRow {
 		{"Enqueue, 1 goroutine", "enqueue", "publish", 1, "1", "2000"},
 		{"Enqueue, 16 goroutines", "enqueue", "publish", 1, "16", "2000"},
 		{"Enqueue, 16 processes of 1 goroutine", "enqueue", "publish", 16, "1", "10000"},
+		{"Enqueue, 16 processes, with a subscriber", "enqueue-kept", "publish", 16, "1", "10000"},
 		{"in transactions, 1 goroutine", "tx", "tx", 1, "1", "700"},
 		{"in transactions, 16 goroutines", "tx", "tx", 1, "16", "700"},
 		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},
@@ -96,7 +97,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 			river:  {programs.river, server, r.river, r.goroutines, r.n},
 			pooled: {cgo, "shared", what, server + "&port=6432&schema=p" + name, r.n},
 		} {
-			if i < direct && (round >= fileRounds || r.ours == "tx" || r.ours == "enqueue") || i == river && r.river == "" {
+			if i < direct && (round >= fileRounds || r.ours == "tx" || strings.HasPrefix(r.ours, "enqueue")) || i == river && r.river == "" {
 				continue
 			}
 			rate, err := totalRate(ctx, r.processes, command)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -50,6 +51,10 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		err = fillQueue(ctx, mail, fmt.Sprint("q", q), items)
 	}
 
+	if what == "enqueue-kept" && err == nil {
+		err = subscribeAtEnd(ctx, mail, "q0")
+	}
+
 	publish := loadPublisher(ctx, mail, what, queues)
 	for i := 0; i < warmUp && err == nil && what != "work"; i++ {
 		err = publish(i, i)
@@ -79,7 +84,7 @@ func loadPublisher(ctx context.Context, mail *app.Inbox, what string, queues int
 		if what == "dedupe" {
 			m.Dedupe = fmt.Sprint(os.Getpid(), sent.Add(1))
 		}
-		if what == "enqueue" {
+		if strings.HasPrefix(what, "enqueue") {
 			return mail.Enqueue(ctx, m)
 		}
 		_, err := mail.Publish(ctx, m)
@@ -113,6 +118,16 @@ func fillQueue(ctx context.Context, mail *app.Inbox, queue string, items int) er
 		_, err = mail.PublishAll(ctx, queue, slices.Repeat([]app.Draft{draft}, items))
 	}
 	return errors.Join(err, mail.Unsubscribe(ctx, queue, "w"))
+}
+
+// subscribeAtEnd gives a filled queue a subscriber that has passed its items. The size limit then removes those, but
+// keeps all new ones, as it does while a service's workers are down.
+func subscribeAtEnd(ctx context.Context, mail *app.Inbox, queue string) error {
+	if _, err := mail.Subscribe(ctx, app.Subscribe{Name: queue, Subscriber: "w"}); err != nil {
+		return err
+	}
+	_, err := mail.Seek(ctx, app.Seek{Subscription: queue, Subscriber: "w", To: inbox.Place{New: true}})
+	return err
 }
 
 // publishFor calls publish from several goroutines for some time, and prints the figures. The time of

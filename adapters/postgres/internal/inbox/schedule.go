@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/db"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -54,7 +55,8 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	}
 	c := r.scheduleConditions(query, last, at)
 	c.add(at + " IS NOT NULL") // the condition of that index
-	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number LIMIT %d", payload, c, at, size)
+	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number", payload, c, at) +
+		hiddenLimit(strconv.Itoa(size))
 
 	if query.HeadsOnly {
 		return db.Collect(r.tx, scheduledDest, rows, c.args...)
