@@ -11,7 +11,7 @@ import (
 // wakeups is what a consumer knows about the store's hints, which let it look before its next poll (PG-11.2).
 type wakeups struct {
 	waiter        *storage.Waiter
-	isAwaiting    bool      // the store owes the waiter a wake-up
+	awaitingSince time.Time // zero unless the store owes the waiter a wake-up
 	wasWoken      bool      // an item is probably there, so the next turn needs no poll
 	expectedSince time.Time // when a message of a caller's transaction was announced; zero once it has arrived
 }
@@ -19,7 +19,7 @@ type wakeups struct {
 // awaitTimer fires when the consumer should ask for a wake-up. It is nil unless the consumer has nothing to take.
 func (c *consumerRun) awaitTimer(ctx context.Context) <-chan time.Time {
 	isIdle := !c.mayHaveItems && c.running < c.Workers && ctx.Err() == nil
-	if c.in.store.Await == nil || c.isAwaiting || !isIdle {
+	if c.in.store.Await == nil || !c.awaitingSince.IsZero() || !isIdle {
 		return nil
 	}
 	return time.After(max(jobs.IdleBeforeAwait, time.Until(c.restUntil)))
@@ -31,13 +31,16 @@ func (c *consumerRun) recordWakeup(why storage.Wakeup) {
 		return
 	}
 
-	c.isAwaiting = false
+	waited := time.Since(c.awaitingSince)
+	c.awaitingSince = time.Time{}
 	if why == storage.Expected {
 		c.expectedSince = time.Now()
 		return
 	}
 	c.hasDue = c.hasDue || why == storage.Due
-	c.wasWoken, c.restUntil = c.running < c.Workers, time.Time{}
+	if jobs.TrustsWakeup(waited) {
+		c.wasWoken, c.restUntil = c.running < c.Workers, time.Time{}
+	}
 }
 
 // nextLook returns when the consumer should look for the messages of callers' transactions. ok is false if it expects none.

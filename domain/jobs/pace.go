@@ -19,6 +19,11 @@ func NextRenewal(lease, took time.Duration) time.Duration {
 // statement, which a busy consumer would waste (PG-11.5).
 const IdleBeforeAwait = 2 * time.Millisecond
 
+// TrustsWakeup reports whether a consumer that was woken after waiting this long goes straight to the write lock. A short
+// wait means that the service is busy, and another replica has probably taken the item. So the consumer polls first, and
+// keeps its rest (PG-11.5).
+func TrustsWakeup(waited time.Duration) bool { return waited >= 30*time.Millisecond }
+
 // lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
 const lookInterval = 10 * time.Millisecond
 

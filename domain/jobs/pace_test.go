@@ -47,3 +47,12 @@ func TestRenewalsCountFromTheStartOfATurnButLeaveAPause(t *testing.T) {
 		}
 	}
 }
+
+// Rules: PG-11.5
+func TestOnlyALongWaitMakesAWakeupTrusted(t *testing.T) {
+	for waited, want := range map[time.Duration]bool{0: false, 29 * time.Millisecond: false, 30 * time.Millisecond: true, time.Hour: true} {
+		if got := jobs.TrustsWakeup(waited); got != want {
+			t.Errorf("after %v: got %v, want %v", waited, got, want)
+		}
+	}
+}

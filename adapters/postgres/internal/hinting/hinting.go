@@ -8,9 +8,10 @@ const (
 	// freeLevels is the number of wasted hints that cause no pause, since a worker misses some while it starts a job.
 	freeLevels = 2
 	// maxLevel is the first level whose pause is MaxPause.
-	maxLevel = freeLevels + 8
-	// MaxPause is the interval at which consumers poll anyway.
-	MaxPause = 200 * time.Millisecond
+	maxLevel = freeLevels + 10
+	// MaxPause is longer than the interval at which consumers poll. Such rare hints only find out whether hints have
+	// become useful again.
+	MaxPause = time.Second
 )
 
 // Result is what has become of a hint.

@@ -20,8 +20,8 @@ func TestPauseGrowsWhileHintsAreWasted(t *testing.T) {
 		{"the next write has begun", freeLevels, hurried, 2 * time.Millisecond},
 		{"the pause doubles", freeLevels + 1, unheard, 4 * time.Millisecond},
 		{"the pause is limited", maxLevel, unheard, MaxPause},
-		{"one useful hint shortens the longest pause", Level(maxLevel).After(unheard), useful, 8 * time.Millisecond},
-		{"a second one ends it", Level(maxLevel).After(useful), useful, 0},
+		{"one useful hint shortens the longest pause", Level(maxLevel).After(unheard), useful, 16 * time.Millisecond},
+		{"two more end it", Level(maxLevel).After(useful).After(useful), useful, 0},
 	} {
 		if got := test.before.After(test.result).Pause(); got != test.want {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
@@ -42,7 +42,7 @@ func TestHintYieldsUntilTheConnectionIsUnused(t *testing.T) {
 		{"more calls have followed", 10 * ms, ms, 11 * ms},
 		{"the calls do not end", 500 * ms, ms, 25 * ms},
 		{"the server is distant", 500 * ms, 10 * ms, 80 * ms},
-		{"the server is very distant", 500 * ms, 100 * ms, MaxPause},
+		{"the server is very distant", 500 * ms, 100 * ms, 200 * ms},
 	} {
 		if got := YieldUntil(queuedAt, queuedAt.Add(test.idleSince), test.roundTrip).Sub(queuedAt); got != test.want {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)

@@ -13,11 +13,13 @@ const (
 	// A hint yields for at most yieldTrips round trips, or for shortestYieldLimit if that is longer.
 	yieldTrips         = 8
 	shortestYieldLimit = 25 * time.Millisecond
+	// longestYieldLimit is the interval at which consumers poll anyway.
+	longestYieldLimit = 200 * time.Millisecond
 )
 
 // YieldUntil returns when a yielding hint may take a connection. roundTrip is the time of the connection's round trips.
 func YieldUntil(queuedAt, idleSince time.Time, roundTrip time.Duration) time.Time {
-	limit := queuedAt.Add(min(max(yieldTrips*roundTrip, shortestYieldLimit), MaxPause))
+	limit := queuedAt.Add(min(max(yieldTrips*roundTrip, shortestYieldLimit), longestYieldLimit))
 	if unused := idleSince.Add(callerGap); unused.Before(limit) {
 		return unused
 	}
