@@ -104,7 +104,7 @@ func awaitsOnlyItsID(s inbox.Scheduled, now int64) bool {
 	return s.Number >= storage.FirstLocklessNumber && inbox.DueAt(now).Has(s)
 }
 
-// numberWaiting turns the messages of a queue that await only their ids into items, whoever has stored them. An
+// numberWaiting turns the messages of a queue that await only their ids into items, from any process. An
 // operation that draws a line after the newest item calls it first (LIB-18.5).
 func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if in.store.Server == nil {
