@@ -35,11 +35,11 @@ type Options struct {
 
 	// AppDB is your application's own SQLite database, opened with any driver. Set it to use [Inbox.PublishSQLTx] in
 	// its transactions. Open creates the tables tundish_relay and tundish_relay_inboxes in it; your migrations must not
-	// modify them. The inbox needs a separate file. A message is moved only to the inbox that published it, or to one
-	// that replaces that inbox. Overview and Status count the messages waiting in AppDB, and a warning is logged if
-	// nothing is moving them.
+	// modify them. The inbox needs a separate file. If several inboxes share an AppDB, each message goes only to the
+	// inbox through which it was published, or to that inbox's replacement. Overview and Status count the messages
+	// waiting in AppDB, and a warning is logged if nothing is moving them.
 	//
-	// tundish deletes rows from that table while your program runs. As with any concurrent writer, open the database
+	// tundish deletes rows from tundish_relay while your program runs. As with any concurrent writer, open the database
 	// with a busy timeout and _txlock=immediate. In a single process, SetMaxOpenConns(1) also works.
 	AppDB *sql.DB
 

@@ -16,19 +16,22 @@ type enqueueCall struct {
 	isStored bool // set by the goroutine that leads the commit
 }
 
-// Enqueue is [Inbox.Publish] for a caller that does not need the item's id. The message is just as durable when the
-// call returns, and errors mean the same. On PostgreSQL, the call does not wait for other writers, so it is much faster
-// when many processes publish at once (LIB-18).
+// Enqueue is like [Inbox.Publish], but does not return the item's id. The message is just as durable when the call
+// returns, and errors have the same meaning. On PostgreSQL, the call does not wait for other writers, so it is much
+// faster when many processes publish concurrently (LIB-18).
 //
-// The message gets its id when a worker takes it, or else from this Inbox within a second, unless a backlog
-// comes first. Until then it is listed as a scheduled message that is due.
-// The messages that one goroutine gives to Enqueue, Publish and PublishAll of this Inbox
-// become items in that order. A Publish that follows an Enqueue to its queue takes a few more round trips for that.
-// A Publish through another Inbox, such as that of another process, can overtake the message if more than 500 messages
-// or 16 MiB are waiting for ids, even if both have the same key.
+// The message is assigned an id when a worker takes it. If no worker does, this Inbox assigns one within a second,
+// unless a backlog is ahead of the message. Until it has an id, the message is listed as a scheduled message that is
+// due.
 //
-// Enqueue simply publishes if the message has a dedupe id or a Release time, or goes to a mailbox. It also does so on
-// other stores, through a wrapper of the store, and with an [Options.Clock] of your own.
+// Messages that one goroutine passes to Enqueue, Publish and PublishAll on this Inbox become items in the order of the
+// calls. To preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. A
+// Publish through a different Inbox, for example in another process, can overtake an enqueued message if more than 500
+// messages or 16 MiB are waiting for ids, even if the two messages have the same key.
+//
+// Enqueue falls back to an ordinary publish if the message has a dedupe id or a Release time, or is addressed to a
+// mailbox. It also falls back if the store is not PostgreSQL or is wrapped, if you set your own [Options.Clock], or if
+// the server rejects the faster method (LIB-18.6).
 func (in *Inbox) Enqueue(ctx context.Context, m Message) error {
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {

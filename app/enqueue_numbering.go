@@ -210,9 +210,9 @@ func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enq
 	return nil
 }
 
-// FinishEnqueues numbers the messages that Enqueue has left without an id, and ends the goroutine that would do so. It
-// gives up after five seconds, and logs a failure, since the messages are stored anyway. Call it before closing the
-// store, when all calls of Enqueue have returned.
+// FinishEnqueues assigns ids to the enqueued messages that do not have one yet, and stops the goroutine that normally
+// does so. It gives up after five seconds. A failure is only logged, because the messages are already stored. Call it
+// after all calls to Enqueue have returned and before closing the store.
 func (in *Internal) FinishEnqueues() {
 	in.enqueued.mu.Lock()
 	run := in.enqueued.running

@@ -13,7 +13,7 @@ import (
 // for each message. If the queue has a record of a batch with that id and size, nothing is stored, and the results are
 // those of the earlier call. No draft may have a release time or a dedupe id of its own (RPC-7.3).
 //
-// The id is recorded for the first item, and the ids of the other items follow its id: see
+// The id is recorded for the first item, and the remaining items have consecutive ids after it: see
 // storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because a killed client's
 // request can reach the server after the retry does.
 func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, drafts []Draft) ([]Published, error) {

@@ -23,8 +23,8 @@ type Offer struct {
 // Recipient is a reader that can adjust or decline a pull, such as an agent's hook. [Internal.PullFor] calls the
 // methods in this order. Any of them may run under the write lock, so none may use the inbox or wait for long.
 type Recipient interface {
-	// Excess returns the number of bytes by which an offer's text exceeds the limit once the recipient adds its own
-	// text. As long as the result is positive, the pull makes a smaller offer if it can.
+	// Excess returns how many bytes over the limit an offer's text is, including the recipient's own text. As long as
+	// the result is positive, the pull makes a smaller offer if it can.
 	Excess(Offer) int
 	// Accepts decides whether the pull proceeds. It is called under the write lock, with an offer that may contain
 	// different items from earlier offers.

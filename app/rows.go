@@ -2,8 +2,7 @@ package app
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// These types are the JSON results that commands print with --json, and that the methods of tundish
-// rpc return (VIEW-2, RPC-1).
+// These types are the JSON results printed by commands with --json and returned by tundish rpc methods (VIEW-2, RPC-1).
 type (
 	// StatusRow is the status line of a subscription in a pull.
 	StatusRow struct {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// These patterns match the forms in which programs print a password. The only group of each is the password.
+// These patterns match the forms in which programs print a password. Each has one capture group, which is the password.
 const (
 	// inURL matches ://USER:PASSWORD@.
 	inURL = `://[^\s/:"']*:([^\s/"]+)@`

@@ -32,8 +32,8 @@ func Hidden(r rune) bool {
 	return false
 }
 
-// Plain reports whether text has only visible ASCII characters and spaces. That is true of nearly
-// all texts, so callers use it as a fast path.
+// Plain reports whether text contains only visible ASCII characters and spaces. That is true of nearly all texts, so
+// callers use it as a fast path.
 func Plain(text string) bool {
 	for i := range len(text) {
 		if text[i] < ' ' || text[i] >= 0x7F {

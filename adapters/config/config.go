@@ -35,8 +35,8 @@ const (
 // (CFG-2).
 type Config struct {
 	// Database is the path of the database, or the address of a server. Empty means the default. A relative path in the
-	// file is resolved against the file's directory, so it is relative only if the file's own path is. It may contain
-	// "..", which only package syspath handles correctly.
+	// file is resolved against the file's directory, so it is relative only if the file's own path is. The path may
+	// contain "..", so resolve it only with package syspath.
 	Database string
 	// Password is the password from the server's address, which is removed from Database.
 	Password string

@@ -108,7 +108,7 @@ func parseKind(name string) (forges.Kind, error) {
 	return "", fmt.Errorf("%q is not a kind of forge; write one of %s", domain.Shorten(name), strings.Join(names, ", "))
 }
 
-// CheckAPIAddress returns the reason why a token must not be sent to an address, or "" if it may.
+// CheckAPIAddress explains why a token must not be sent to an address. It returns "" if the address is acceptable.
 func CheckAPIAddress(address string) string {
 	scheme, rest, _ := strings.Cut(address, "://")
 	host, _, _ := strings.Cut(rest, "/")

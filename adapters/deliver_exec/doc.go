@@ -25,8 +25,8 @@
 // error. The program must not act before it has read the whole line, because the worker
 // may die or lose the lane before writing it.
 //
-// The program leads a process group. On timeout, the group receives SIGTERM, followed by SIGKILL two seconds later. If
-// the worker dies, Linux kills the program.
+// The program runs as the leader of its own process group. On timeout, the group receives SIGTERM, followed by SIGKILL
+// two seconds later. If the worker dies, Linux kills the program.
 //
 // A verifier's program receives the same input, and prints delivered, absent or inconclusive. A ledger's program
 // receives the first four variables, and prints the state of that attempt, or nothing. Both must exit with 0.

@@ -9,8 +9,8 @@
 // never used, regardless of environment variables, because it could read the prompts and respond in the receiver's
 // place.
 //
-// A send that repeats one with an unknown outcome has the same body.
+// When a send is repeated after an unknown outcome, the request body is identical.
 //
-// An error before the first byte of the request, including one in connecting or in the TLS
-// handshake, is transient. An error after it is ambiguous, unless the receiver has sent a status.
+// An error before the first byte of the request, including a connection or TLS handshake error, is transient. Any later
+// error is ambiguous, unless the receiver has already sent a status code.
 package deliverhttp

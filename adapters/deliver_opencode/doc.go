@@ -1,19 +1,18 @@
 // Package deliveropencode sends entries to the sessions of an opencode server, and verifies whether they arrived
-// (OUT-15). Start reading at [Deliverer.Deliver]. The comments describe versions 1.19.5 and 2.2.5, which
-// internal/test/opencodetest tests.
+// (OUT-15). Start reading at [Deliverer.Deliver]. The comments describe opencode 1.19.5 and 2.2.5, the versions tested
+// in internal/test/opencodetest.
 //
 // A send to version 1 posts the text to /session/S/prompt_async. The server responds with 204 before it has stored
 // anything, and loses the prompt if it dies at that point. The deliverer therefore polls until the message is stored
 // together with its part, the row that holds the text. The server writes these two one after the other. If it is killed
 // in between, the message is left without text, and no model ever sees it.
 //
-// A send to version 2 posts to /api/session/S/prompt. The server stores the prompt before it
-// responds, and ignores an id that it already has. Every send of an entry uses the same id there,
-// which is not its PeerID, so a resend cannot add a copy.
+// A send to version 2 posts to /api/session/S/prompt. The server stores the prompt before it responds, and ignores an
+// id that it already has. With this version, every send of an entry uses the same id (not its PeerID), so a resend
+// cannot create a duplicate.
 //
-// An entry's session is the id of a session at the server, which uses that session's directory. An
-// entry's model, if it has one, is an object with providerID and modelID, or the string
-// "PROVIDER/MODEL".
+// An entry's session is the id of a session on the server. The server runs the prompt in that session's directory. An
+// entry's model, if it has one, is an object with providerID and modelID, or the string "PROVIDER/MODEL".
 //
 // # Turns
 //

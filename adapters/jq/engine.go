@@ -6,9 +6,9 @@
 // fields that it can read (projection.go). An expression sees only its item (PULL-15), and
 // reject.go rejects everything that would reach outside it.
 //
-// An evaluation has a budget of instructions and of work, but no time limit, so an expression fails either on every
-// machine or on none. instrument.go inserts calls to guard functions into the syntax tree, cost.go estimates what each
-// operation costs, and meter.go keeps the budget.
+// An evaluation has a budget of instructions and of work, but no time limit, so whether an expression fails does not
+// depend on the machine. instrument.go inserts calls to guard functions into the syntax tree, cost.go estimates what
+// each operation costs, and meter.go keeps the budget.
 //
 // unknown.go detects syntax added by later versions of gojq, so that this package does not misinterpret it.
 package jq

@@ -14,7 +14,7 @@ import (
 )
 
 // Add validates a message and stores it in tx, where it may also delete rows that were already moved. It needs no other
-// connection to the application's database, and succeeds without the inbox's lock.
+// connection to the application's database, and does not need the inbox's lock.
 func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	draft, err := r.inbox.Prepare(ctx, m)
 	if err != nil {

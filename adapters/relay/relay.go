@@ -1,6 +1,6 @@
 // Package relay lets an application publish within a transaction on its own SQLite database. A message is stored as a
 // row in a table there and is moved to the inbox after the commit (LIB-8). move.go explains why each row is published
-// exactly once, and identity.go and follow.go how it finds its own inbox.
+// exactly once. identity.go and follow.go explain how a row reaches the right inbox.
 //
 // No guide shows this package, so any release may change it.
 package relay
@@ -101,7 +101,8 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	return r, nil
 }
 
-// Close stops the background checks and follows the inbox one last time.
+// Close stops the background checks. It then checks one last time whether the inbox has been replaced, for example by a
+// restore, and if so readdresses the waiting rows (LIB-8.14).
 func (r *Relay) Close() {
 	defer time.Sleep(interrupterTime) // the driver does not signal the end of its interrupter
 	r.watchdog.close()

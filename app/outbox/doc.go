@@ -23,10 +23,10 @@
 //
 //   - [Ambiguous]: the prompt may have arrived
 //   - [Transient]: nothing was sent, because the receiver is not available
-//   - [RetryAfter]: the same, and the receiver asked for a delay before the next attempt
+//   - [RetryAfter]: nothing was sent, and the receiver asked for a delay before the next attempt
 //   - [Park]: give up on the prompt immediately, because retrying cannot help
 //
-// RetryAfter and Park from package tundish also work here. Neither they nor this package's Park indicate whether the
+// You can also use RetryAfter and Park from package tundish. Like this package's Park, they do not indicate whether the
 // prompt arrived, so after a timeout or a broken connection the outcome remains unknown.
 //
 // An unmarked error means that the prompt did not arrive. It is then retried, by default for up to five attempts in
@@ -34,11 +34,11 @@
 //
 // # Hooks
 //
-// Options.OnChange is intended for user interfaces and is called each time an entry changes state. Options.OnDelivered
-// is for work that must not be missed, such as metering. It runs at least once for each entry, even after a crash. A
-// worker that does not set it, such as tundish outbox run, leaves the call to a worker that does and that has run
-// within the last week. [Service.Status] counts failed calls. The other hooks run only in the process that delivers.
-// Any process can call [Service.List], or [Service.Lookup] to check the state of one prompt.
+// Options.OnChange is intended for user interfaces and is called each time a worker changes an entry's state.
+// Options.OnDelivered is for work that must not be missed, such as metering. It runs at least once for each entry, even
+// after a crash. If a worker with this hook has run within the last week, workers without it, such as tundish outbox
+// run, leave the calls to that worker. [Service.Status] counts failed calls. The other hooks run only in the process
+// that delivers. Any process can call [Service.List], or [Service.Lookup] to check the state of one prompt.
 //
 // # Stores
 //

@@ -24,9 +24,10 @@ var ErrFateUnknown error = &domain.Error{
 // Retry resumes the delivery of an entry in error. All counters are reset, except the attempt number
 // (OUT-8). The result is valid only if the error is nil.
 //
-// If the entry's outcome is unknown, the worker verifies it first. The calling process needs no verifier for that. The
-// exception is an entry whose Reason is "no verifier": if this Service has none either, the error is [ErrFateUnknown].
-// In that case, have a person inspect the session, and then call [Service.Dismiss], or [Service.RetryWith] with Resend.
+// If the entry's outcome is unknown, the worker verifies it first. The calling process does not need a verifier of its
+// own. The exception is an entry whose Reason is "no verifier": if this Service has none either, the error is
+// [ErrFateUnknown]. In that case, have a person inspect the session, and then call [Service.Dismiss], or
+// [Service.RetryWith] with Resend.
 func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) (RetryResult, error) {
 	return s.RetryWith(ctx, workspaceID, sessionID, id, RetryOptions{})
 }

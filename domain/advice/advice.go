@@ -19,7 +19,7 @@ import (
 // Language is the interface through which tundish is called.
 type Language uint8
 
-// The languages. Call stands for MCP, JSON-RPC and Python, whose arguments have the same names.
+// The values of Language. Call covers MCP, JSON-RPC and Python, whose arguments have the same names.
 const (
 	Go Language = iota
 	Shell
@@ -29,7 +29,8 @@ const (
 // Caller is the reader of a remedy. The zero value is a Go program.
 type Caller struct {
 	Language Language
-	// Only Shell needs these two. Join quotes words. CommandLine also puts the program and its --db before them.
+	// These two fields are needed only for Shell. Join quotes words for the shell. CommandLine does the same, and also
+	// prefixes them with the program and its --db flag.
 	Join, CommandLine func(words ...string) string
 }
 

@@ -13,7 +13,7 @@ import (
 // maxShownFilterBytes is the longest filter that an error shows whole.
 const maxShownFilterBytes = 1000
 
-// NewOtherFilterError returns the error for a worker whose filter differs from that of its subscription (LIB-2.12).
+// NewOtherFilterError returns the error for a worker whose filter differs from its subscription's filter (LIB-2.12).
 func (c Caller) NewOtherFilterError(stored inbox.Subscription, subscriber, filter string) error {
 	remedy := "to add a kind of job, give it a subscription of its own, with a filter that matches only that kind; " +
 		"to change the filter, stop the old workers and " + c.changeFilter(stored, subscriber, filter)
@@ -44,7 +44,7 @@ func (c Caller) changeFilter(sub inbox.Subscription, subscriber, filter string) 
 	return c.Choose("call ", "run ", "call ") + c.Subscribe(sub.Name, subscriber, flags...)
 }
 
-// NewStrayFieldError returns the error for a worker's filter that reads a field which items do not have (LIB-2.16).
+// NewStrayFieldError returns the error for a worker's filter that reads a nonexistent item field (LIB-2.16).
 func NewStrayFieldError(filter, field string) error {
 	return domain.Invalidf("read the field from .payload, which holds what was published, or delete that part of the filter",
 		"%s reads the field %q, which items do not have", describeFilter(filter), domain.Shorten(field))

@@ -13,11 +13,11 @@ const secondsPerYear = 365 * 86400
 type Duration struct {
 	Flag    string // the caller's option, as the command line names it
 	Seconds int64
-	// TimeFlag and TimeField are the flag and the field of a message that take a time instead, if there are any.
+	// TimeFlag and TimeField name the flag and the message field that accept a time instead of a duration, if any.
 	TimeFlag, TimeField string
 }
 
-// MayBeUnixTime reports whether the duration is so long that [Caller.CheckDuration] depends on the time.
+// MayBeUnixTime reports whether the duration is so long that [Caller.CheckDuration] depends on the current time.
 func (d Duration) MayBeUnixTime() bool { return d.Seconds > 30*secondsPerYear }
 
 // CheckDuration rejects a duration that was probably meant as a Unix time (IN-3.2).

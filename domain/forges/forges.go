@@ -15,7 +15,7 @@ import (
 // earlier releases do not name a forge.
 type Kind string
 
-// The kinds.
+// The values of Kind.
 const (
 	GitHub Kind = ""
 	GitLab Kind = "gitlab"
@@ -43,7 +43,7 @@ type Forge struct {
 	APIPath      string // the path of the API on a server that is not listed in Cloud
 	Tool         string // its command-line tool
 	LoginCommand string
-	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login by itself.
+	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login automatically.
 	LogoutCommand string
 	// InitFlags are the flags with which tundish init subscribes sessions to a server's events.
 	InitFlags string
@@ -68,13 +68,14 @@ type LoginList struct {
 // TokenSources describes where a forge's token is found, if the configuration names no file (WATCH-3).
 type TokenSources struct {
 	Variables []string
-	// ServerVariable names the server that Variables are for. If it is empty, they are for any server.
+	// ServerVariable names the server to which Variables apply. If it is empty, they apply to any server.
 	ServerVariable string
 	// Cloud lists the servers that the forge's vendor runs; a leading dot matches all subdomains. These servers use
 	// CloudVariables instead of Variables, and their API host is their name with the prefix "api." added.
 	Cloud, CloudVariables []string
 
-	// Query makes Tool print the token. OlderQuery is for the versions that lack it, and may be zero.
+	// Query makes Tool print the token. OlderQuery is the fallback for versions of Tool that do not support Query, and
+	// may be zero.
 	Query, OlderQuery TokenQuery
 	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has none.
 	AccountFlag  string
@@ -88,7 +89,7 @@ type TokenQuery struct {
 	Input, Pattern string
 }
 
-// All returns the rows, GitHub's first.
+// All returns the table rows for all forges, starting with GitHub.
 func All() []Forge {
 	return []Forge{
 		{
@@ -132,7 +133,8 @@ func All() []Forge {
 	}
 }
 
-// Forge returns the row of a kind. An unknown kind, as in a forged state, gets GitHub's.
+// Forge returns the table row for a kind. For an unknown kind, such as one from a tampered state, it returns the GitHub
+// row.
 func (k Kind) Forge() Forge {
 	all := All()
 	return all[max(0, slices.IndexFunc(all, func(f Forge) bool { return f.Kind == k }))]

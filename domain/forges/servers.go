@@ -145,8 +145,8 @@ func (s Server) PullPage(repo string, number int, link string) string {
 // Fill replaces the placeholders in a command of the server's row.
 func (s Server) Fill(command string) string { return s.FillFor("", command) }
 
-// FillFor is like Fill, for the tool's login under one of [Server.LoginNames]. If login is empty, the name has
-// the server's port, which the tool cannot otherwise know.
+// FillFor is like Fill, but uses the given login, which is one of [Server.LoginNames]. If login is empty, the name
+// includes the server's port, because the tool has no other way to find it.
 func (s Server) FillFor(login, command string) string {
 	return strings.NewReplacer(
 		"{server}", s.Name, "{address}", s.Address(), "{authority}", authorityOf(s.API), "{login}", cmp.Or(login, authorityOf(s.Address())),
@@ -199,7 +199,7 @@ func HowToWatch(program, name string) string {
 	return strings.Join(ways, "; ") + "; for other servers, see " + program + " docs ci"
 }
 
-// HostOf returns the host of an address in lower case, without its port. The address may lack its scheme.
+// HostOf returns the host of an address in lower case, without its port. The scheme is optional.
 func HostOf(address string) string {
 	host, _, _ := strings.Cut(authorityOf(address), ":")
 	return strings.ToLower(host)

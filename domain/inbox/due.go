@@ -9,7 +9,7 @@ import (
 // number of the last pull that delivered items, then by name (PULL-10).
 //
 // If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is assumed. Its binding is
-// then due only once the stored due time has passed.
+// then due only once the stored due time has been reached.
 func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 	due := make([]BoundSubscription, 0, len(bound))
 	for _, b := range bound {

@@ -64,8 +64,8 @@ func (h HeldLimits) Over(own Retention) HeldLimits {
 	return h
 }
 
-// Keep reports whether any of the limits keeps the oldest item of a queue, if the queue has count
-// items and that item is age seconds old.
+// Keep reports whether any of the limits keeps the oldest item of a queue, given that the queue has count items and the
+// oldest is age seconds old.
 func (h HeldLimits) Keep(count, age int64) bool {
 	return slices.ContainsFunc(h, func(l HeldLimit) bool {
 		return l.Retention().Excess(count) == 0 && (l.MaxAge == 0 || age <= l.MaxAge)

@@ -14,8 +14,8 @@ import (
 // SlowItemPrefix is the name prefix of the states that hold a [SlowItem].
 const SlowItemPrefix = "tundish/slow-item/"
 
-// Hooks leave an item from its second timeout on. They try it again after a pause, which doubles with each further
-// timeout, so that it also arrives where no waiter runs.
+// Hooks skip an item once it has timed out twice. They retry it with a backoff that doubles after each further timeout,
+// so that the item is delivered even if no wake process is running.
 const (
 	timeoutsToLeave     = 2
 	firstPauseSeconds   = 60

@@ -27,7 +27,7 @@ const (
 	maxStateNameBytes = 1024
 )
 
-// Expired reports whether the state no longer exists at now.
+// Expired reports whether the state has expired at now, and therefore counts as deleted.
 func (s State) Expired(now int64) bool { return expired(s.ExpiresAt, now) }
 
 // NextVersion returns the version for a commit at now. Versions follow the clock, so that a state

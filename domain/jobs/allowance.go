@@ -2,8 +2,7 @@ package jobs
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Claim is what the inbox has stored about a job. The zero value means that the job or its subscription has
-// been removed.
+// Claim is the stored state of a job. The zero value means that the job or its subscription has been removed.
 type Claim struct {
 	Rules inbox.Rules
 	Ack   *inbox.Ack

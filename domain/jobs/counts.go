@@ -45,7 +45,7 @@ func (c Counts) With(state State) Counts {
 // Open returns how many of the counted jobs are running, or will run without intervention.
 func (c Counts) Open() int64 { return c.Running + c.Waiting }
 
-// HasOpen reports whether a job is open, or may be among those that were not counted (JOB-5.2).
+// HasOpen reports whether any job is open, or an open job may be among those that were not counted (JOB-5.2).
 func (c Counts) HasOpen() bool { return c.Open() > 0 || c.MoreRunning || c.MoreWaiting }
 
 // Part is the number of jobs in one state.

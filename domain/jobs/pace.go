@@ -15,13 +15,13 @@ func NextRenewal(lease, took time.Duration) time.Duration {
 	return max(lease/4-took, lease/16)
 }
 
-// IdleBeforeAwait is how long a consumer must have nothing to take before it asks for a wake-up. Asking costs a
-// statement, which a busy consumer would waste (PG-11.5).
+// IdleBeforeAwait is how long a consumer must be idle before it requests a wake-up. The request costs an SQL statement,
+// which would be wasted on a busy consumer (PG-11.5).
 const IdleBeforeAwait = 2 * time.Millisecond
 
-// TrustsWakeup reports whether a consumer that was woken after waiting this long goes straight to the write lock. A short
-// wait means that the service is busy, and another replica has probably taken the item. So the consumer polls first, and
-// keeps its rest (PG-11.5).
+// TrustsWakeup reports whether a consumer that was woken after waiting this long goes straight to the write lock. A
+// short wait means that the service is busy and another replica has probably taken the item, so the consumer polls
+// first and does not cut its pause short (PG-11.5).
 func TrustsWakeup(waited time.Duration) bool { return waited >= 30*time.Millisecond }
 
 // lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
@@ -37,9 +37,9 @@ func RestAfterRelease(messages int) time.Duration {
 	return lookInterval
 }
 
-// NextLook returns when a consumer polls again for a message that was published in a caller's transaction, age ago.
-// Nothing reports that transaction's commit. ok is false once the consumer should fall back to regular polling
-// (LIB-4.3).
+// NextLook returns how long a consumer waits before it polls again for a message that was published in a caller's
+// transaction. age is the time since the publish. Polling is necessary because nothing reports that transaction's
+// commit. ok is false once the consumer should fall back to regular polling (LIB-4.3).
 func NextLook(age time.Duration) (pause time.Duration, ok bool) {
 	return min(max(age/2, time.Millisecond), lookInterval), age < time.Second
 }

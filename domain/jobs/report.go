@@ -36,7 +36,7 @@ func (r Report) String() string {
 	return text
 }
 
-// Ledger records which jobs of a subscription have been reported. The zero value has none (JOB-6).
+// Ledger records which jobs of a subscription have been reported. The zero value records none (JOB-6).
 type Ledger struct {
 	Queue      string     `json:"queue"`
 	Through    int64      `json:"through"`              // the items up to this id have been counted
@@ -90,8 +90,8 @@ const (
 	Reported                  // the ledger has a new report
 )
 
-// After returns the ledger after a finish. Jobs that arrive one by one finish the queue each time, so a single
-// successful job causes a report at most once an hour (JOB-6.2).
+// After returns the ledger after applying a [Finish]. When jobs arrive one at a time, the queue finishes after each of
+// them, so a single successful job is reported at most once an hour (JOB-6.2).
 func (l Ledger) After(f Finish) (Ledger, Outcome) {
 	leftovers, newlyDead := l.leftoversOf(f)
 	if f.Done+newlyDead == 0 {

@@ -7,8 +7,8 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // killed once restart together (LIB-17).
 func IsSuspect(ended inbox.Lease) bool { return ended.Owner != "" && ended.Attempts >= 2 }
 
-// LimitSuspects returns expired leases in order, keeping only the first suspect that has attempts left. If a suspect is
-// already running, it keeps none of them.
+// LimitSuspects filters expired leases, preserving their order. Of the suspects that have attempts left, it keeps only
+// the first, or none if a suspect is already running. All other leases are kept.
 func LimitSuspects(ended []inbox.Lease, maxAttempts int64, runsSuspect bool) []inbox.Lease {
 	kept := make([]inbox.Lease, 0, len(ended))
 	for _, lease := range ended {

@@ -14,7 +14,7 @@ import (
 // State names the processing state of an item.
 type State string
 
-// The states. The first five mean the same as for a job (LIB-11).
+// The values of State. The first five have the same meaning as the library's job states (LIB-11).
 const (
 	Waiting     State = "waiting"
 	Running     State = "running"
@@ -54,7 +54,7 @@ type FilterOutcome struct {
 	IsUntried bool // the time budget for filters ran out first
 }
 
-// Facts is what a subscription has stored about an item.
+// Facts is the stored state of an item in a subscription.
 type Facts struct {
 	Subscription inbox.Subscription
 	Bindings     []inbox.Binding

@@ -117,7 +117,7 @@ type Hold struct {
 	Since  time.Time // UTC, milliseconds
 }
 
-// Facts is the stored state that [Config.Admit] decides on.
+// Facts is the stored state on which [Config.Admit] bases its decision.
 type Facts struct {
 	Dedupe *Dedupe // the record of the client message id, or nil
 	Status string  // the status of Dedupe's entry, while that exists

@@ -32,7 +32,7 @@ func (e Entry) Stale(now time.Time) bool { return e.Status == StatusError && e.a
 // isGivenUpInDoubt reports whether the entry is in error, and the receiver may have it.
 func (e Entry) isGivenUpInDoubt() bool { return e.Status == StatusError && e.Unknown }
 
-// AwaitsCheck reports whether a route that can check the entry would still do so at now.
+// AwaitsCheck reports whether the entry is still eligible for a check at now, provided that its route can check it.
 func (e Entry) AwaitsCheck(now time.Time) bool { return e.isGivenUpInDoubt() && !e.Stale(now) }
 
 // CheckDue reports whether the route can check an entry and the check is due. An entry without a check time, as stored

@@ -5,7 +5,7 @@ import "time"
 // Event is an input of [Policy.Next]: something that happens to an entry.
 type Event interface{ event() }
 
-// The events.
+// The event types.
 type (
 	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may also repeat an
 	// attempt that was still pending at the receiver or, if the receiver ignores duplicates, an attempt with an unknown

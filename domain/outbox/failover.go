@@ -9,12 +9,12 @@ import (
 // promoted or a backup was restored. Ids may have been given, and prompts sent, that it has no
 // record of (PG-14).
 
-// ReasonFailover is the reason with which a store parks the prompts that were waiting. Release 0.4.0
-// parked their whole workspaces with it.
+// ReasonFailover is the reason that a store records when it parks waiting prompts after a failover. Release 0.4.0 used
+// it to park their entire workspaces.
 const ReasonFailover = "the database failed over or was restored"
 
-// CanPreventRepeats reports whether the route can keep a prompt that may have been sent from arriving twice, without a
-// person's help.
+// CanPreventRepeats reports whether the route can automatically prevent a duplicate of a prompt that may already have
+// been sent.
 func (p Policy) CanPreventRepeats() bool { return p.Verifiable || p.Ledgered || p.Idempotent }
 
 // isParkedByFailover reports whether an entry is parked because of a failover.

@@ -10,7 +10,7 @@ import (
 // with the same text is being verified. It does not wait for a person. The other prompt then gets
 // SameTextSent, and a verifier can no longer prove that it has arrived (OUT-19.4, OUT-19.5).
 
-// IsUnresolved reports whether the receiver may have an entry, so that a verifier may be asked about it.
+// IsUnresolved reports whether an entry may have reached the receiver, in which case a verifier may be asked about it.
 func IsUnresolved(e Entry) bool {
 	wasSent := e.Stage() == StatusVerifying || e.Stage() == StatusDelivering
 	return e.Status != StatusUnreadable && (e.Unknown || wasSent)

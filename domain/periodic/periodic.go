@@ -14,7 +14,7 @@ import (
 // clockSlack is the tolerance for differences between the replicas' clocks, in seconds (STO-7).
 const clockSlack = 60
 
-// A schedule that gives no later run is asked again at intervals of retryStep, up to retrySpan ahead.
+// If a schedule returns no later run, it is called again with times that advance by retryStep, up to retrySpan ahead.
 const (
 	retryStep = time.Minute
 	retrySpan = 24 * time.Hour

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Bounds are the numbers with which a server can apply a queue's limits without the other facts of a [Trim].
+// Bounds holds the values that a server needs to apply a queue's limits without the rest of a [Trim].
 type Bounds struct {
 	MaxAge int64 // in seconds; 0 for no limit
 	Room   int64 // with more items than this, the queue is full
@@ -18,8 +18,8 @@ type Bounds struct {
 	Sparing    bool // see [Trim.Sparing]
 }
 
-// Bounds returns the bounds for a publish. Only the limits and the time of t must be set. from and inSteps
-// are the results of [Trim.Schedule].
+// Bounds returns the bounds for a publish. Only the limits and the time need to be set in t. from and inSteps are the
+// results of [Trim.Schedule].
 func (t Trim) Bounds(from Step, inSteps bool) Bounds {
 	b := Bounds{MaxAge: t.Limits.MaxAge, Keep: countLimit(t.Limits.MaxItems), From: from, Sparing: t.Sparing()}
 	for _, owner := range t.overriding() {

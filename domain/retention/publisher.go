@@ -62,8 +62,8 @@ func explicitLimits(limits inbox.Retention) Limits {
 	return Limits{Retention: limits, Sparing: limits.KeepsMore()}
 }
 
-// Displaces reports whether after, the result of [inbox.HeldLimits.With], has a new owner in place of another
-// with the same limit.
+// Displaces reports whether after, the result of [inbox.HeldLimits.With], replaces an owner with a new one that has the
+// same limit.
 func Displaces(before, after inbox.HeldLimits) bool {
 	if len(after) != len(before) || len(after) == 0 {
 		return false

@@ -30,7 +30,7 @@ func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <=
 
 // Schedule decides whether a publish can skip its removal and leave the excess items to a later publish (RET-7). single
 // indicates that the publish stores single messages rather than a batch. If postponed is false, the removal runs now
-// and continues where the step from ended. from is the zero Step if the limit must be applied exactly.
+// and resumes at the end of the [Step] returned as from. That Step is zero if the limit must be applied exactly.
 func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed bool) {
 	onlyDefault := t.Limits.InSteps && len(t.Remembered) == 0 && len(previous.Remembered) == 0
 	if !single || !previous.Recent || !onlyDefault {
@@ -55,7 +55,7 @@ func (s Step) ResumeAfter(spared Spared) int64 {
 	return spared.Through
 }
 
-// NextStep returns the [Step] to remember about the removal r, which began after the id after.
+// NextStep returns the [Step] that records the removal r. The after argument is the id after which the removal began.
 // spared is the updated record, which must already include r.Spared.
 func (t Trim) NextStep(after int64, r Removal, spared Spared) Step {
 	next := Step{Through: max(after, r.Through), SparedThrough: spared.Through}

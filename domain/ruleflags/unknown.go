@@ -7,7 +7,7 @@ import (
 )
 
 // Unknown names the stored settings or choices that a newer release may have written, or returns "". broken is the
-// subscription's field of that name (PULL-10.13).
+// subscription's Broken field (PULL-10.13).
 func Unknown(broken string) string {
 	unknown := inbox.UnknownRulesIn(broken)
 	return cmp.Or(unknown.Settings, unknown.Choice)

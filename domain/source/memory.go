@@ -26,7 +26,7 @@ const (
 	maxQuoteBytes = inbox.MaxMessageBytes - MaxTextBytes - 2*len(eventsHeading)
 )
 
-// Event is one of the things that a command lists.
+// Event is one entry in a command's output.
 type Event struct {
 	ID   string // the same in each run that lists this event
 	Text string // what the agent reads
@@ -38,7 +38,7 @@ type Memory struct {
 	// Known holds the hash of each id that was seen. The value is the time at which the id went missing, or 0 while it
 	// is listed. After a successful run of a command, Known is not nil.
 	Known map[string]int64 `json:"known,omitzero"`
-	// Backlog is a hash of the new ids for which the last message had no room. It is empty if there were none.
+	// Backlog is a hash of the new ids that did not fit in the last message. It is empty if there were none.
 	Backlog string `json:"backlog,omitzero"`
 	// Listings records how the events with those ids looked. It is empty if the entry has no id, because the whole
 	// event is then its id, and in a memory stored by a release before 0.15.0.

@@ -2,9 +2,9 @@ package source
 
 // The limits that apply to runs (SRC-4, SRC-5, SRC-6).
 const (
-	// StuckAfter is how long a run may last.
+	// StuckAfter is how long a run may last before it is considered stuck.
 	StuckAfter = 120
-	// SlowedPause is the interval for a command that reported new events in NoisyRuns consecutive runs.
+	// SlowedPause is the delay after each run of a command that reported new events in NoisyRuns consecutive runs.
 	SlowedPause = 15 * 60
 	NoisyRuns   = 10
 
@@ -14,7 +14,7 @@ const (
 	stalledAfter  = 30 // also on a busy machine
 )
 
-// Runs is what one machine knows about the runs of a source. A source that has never run is due.
+// Runs is one machine's record of a source's runs. A source that has never run is due.
 type Runs struct {
 	Name, To string
 	Digest   string // digest of the entry that ran
@@ -35,7 +35,7 @@ type Runs struct {
 // wait for days.
 func (r Runs) IsDue(now int64) bool { return !r.IsStopped() && (now >= r.Due || now < r.Began) }
 
-// IsStopped reports whether the source must not run, because it would send only a part of its request (SRC-1.4).
+// IsStopped reports whether the source must not run, because it would send only part of its request (SRC-1.4).
 func (r Runs) IsStopped() bool { return r.CutLine != 0 }
 
 // IsOverdue reports whether a run has been due for so long that nothing appears to be starting it.

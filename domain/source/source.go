@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// The limits of an entry (SRC-1.2).
+// Limits that apply to an entry (SRC-1.2).
 const (
 	MinEvery      = 5
 	MinTimerEvery = 60
@@ -37,10 +37,10 @@ func ExplainCut(name string, line int) string {
 	return fmt.Sprintf("the source %s does not run, because its request ends before the # at sources.yml:%d, which begins a comment in YAML", name, line)
 }
 
-// Source is an entry of sources.yml.
+// Source is an entry in sources.yml.
 type Source struct {
 	Name, To string
-	Every    int64    // the interval between runs
+	Every    int64    // the time between runs; for a command, counted from the end of the last run
 	Text     string   // the user's request; may be empty, except in a timer
 	Command  []string // the program and its arguments; nil for a timer
 	JQ, ID   string   // the expressions that produce the events and each event's id; may be empty
@@ -56,10 +56,11 @@ func (s Source) IsTimer() bool { return s.Command == nil }
 // Sender returns the sender of the source's mail, which is also its key.
 func (s Source) Sender() string { return senderPrefix + s.Name }
 
-// StateName returns the name of the state that holds the source's [Memory]. A new recipient has a new memory.
+// StateName returns the name of the state that holds the source's [Memory]. The name includes the recipient, so
+// changing the recipient starts a fresh Memory.
 func (s Source) StateName() string { return "tundish-source/" + s.Name + "/" + s.To }
 
-// Digest changes whenever the entry is edited.
+// Digest returns a hash that changes whenever the entry is edited.
 func (s Source) Digest() string { return hash(domain.JSON(s)) }
 
 func hash(text string) string {
@@ -89,5 +90,5 @@ type File struct {
 	Parse func() ([]Source, error)
 }
 
-// IsMissing reports whether there is no file, and so no source.
+// IsMissing reports whether the file does not exist, in which case there are no sources.
 func (f File) IsMissing() bool { return f.Parse == nil }

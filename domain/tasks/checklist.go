@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// These limit a task's section, which each of its jobs repeats.
+// These constants limit the size of a task's section, which is repeated in each of its jobs.
 const (
 	maxLabelBytes   = 200
 	maxSectionBytes = 1000

@@ -61,7 +61,7 @@ func (p Plan) Count(statuses ...Status) (count int) {
 	return count
 }
 
-// String counts the open tasks.
+// String returns a summary of the open tasks.
 func (p Plan) String() string {
 	text := fmt.Sprintf("%d new, %d waiting, %d done, %d dead", p.Count(New, Edited), p.Count(Waiting), p.Count(Done), p.Count(Dead))
 	if running := p.Count(Running); running > 0 {

@@ -79,7 +79,7 @@ func (o Owner) After(earlier Owner) Owner {
 	return o
 }
 
-// Queue is what is stored under the name of a file's queue.
+// Queue is the stored state of a file's queue.
 type Queue struct {
 	Owner   Owner
 	Version int64 // version of the owner's state; 0 for none
@@ -101,7 +101,7 @@ type Claim struct {
 	IsNamed    bool // the user has chosen the queue's name
 	IsOnServer bool
 
-	// These describe the queue's owner on this machine.
+	// These fields describe the queue's owner on this machine.
 	IsSameFile, IsFileGone, IsProjectGone bool
 }
 

@@ -33,7 +33,7 @@ type Task struct {
 	Key     Key
 }
 
-// List is what a file contains.
+// List is the parsed content of a file.
 type List struct {
 	Tasks       []Task
 	IsChecklist bool

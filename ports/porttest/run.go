@@ -13,7 +13,7 @@ type Place interface {
 	Open(t testing.TB) storage.Store
 }
 
-// Finder is a Place that can report whether a database was created (CMD-5).
+// Finder is a Place that can report whether its database has been created (CMD-5).
 type Finder interface {
 	Place
 	Exists(t testing.TB) bool

@@ -20,9 +20,9 @@ type ItemReader interface {
 	// Scan calls yield for each item until yield returns false or an error, which Scan
 	// returns. Yield may call other methods of the same reader and may keep the item.
 	Scan(scan Scan, yield func(inbox.Item) (bool, error)) error
-	// Older returns the ids of a queue's items that were created before the given time. It selects
-	// the first limit of them by CreatedAt, then id, and returns their ids in ascending order. The
-	// caller passes a positive limit.
+	// Older returns the ids of a queue's items that were created before the given time. It selects up to limit items,
+	// ordered by CreatedAt and then by id, and returns their ids in ascending order. The caller passes a positive
+	// limit.
 	Older(queue string, before int64, limit int) ([]int64, error)
 	// FirstSince returns the lowest id among a queue's items created at or after the given time, or 0 if there are
 	// none.

@@ -11,17 +11,17 @@ import (
 // that no lock is held meanwhile (PG-6.6). Package app computes each value. The server applies them if
 // the request's conditions hold, and otherwise changes nothing. Then app runs a regular transaction.
 
-// OptimisticPublish is a request to turn the due messages of some queues into items, to store new messages,
-// and to apply the queues' limits. Its conditions, at Now, are:
+// OptimisticPublish is a request to turn the due messages of some queues into items, to store new messages, and to
+// apply the queues' limits. The server applies it only if all of the following are true at Now:
 //   - the States are as given, and no delay was started by an incorrect clock;
 //   - the limits would park no item, drop none, and remove no dead letter with a warning;
-//   - no queue that receives due messages has only duplicates among its new items.
+//   - in each queue that receives due messages, the new items are not all duplicates.
 type OptimisticPublish struct {
 	Now    int64
 	Queues []QueuePublish // at least one, and exactly one if there are no messages
 	// States are the states from which the request was computed. Version 0 means that a state does not exist.
 	States []inbox.State
-	// Changed replaces some of States, unless there are neither new nor due messages.
+	// Changed replaces some of States, but only if there is at least one new or due message.
 	Changed []inbox.State
 	// Patience limits the wait for the lock, unless it is 0. If the wait times out, nothing is stored and no error is
 	// returned.
@@ -50,7 +50,7 @@ type PublishOutcome struct {
 	Stored bool          // its conditions held
 	States []inbox.State // the current states, if they differ from those of the request
 
-	Messages []MessageOutcome // one per message, in queue order
+	Messages []MessageOutcome // one per message, grouped by queue in the order of the request
 	Queues   []QueueOutcome   // one per queue; nil if the response was lost
 }
 
@@ -90,10 +90,10 @@ type Prospect struct {
 	IsPaused  bool  // a store need not read it unless HasNew or HasRetry is true
 }
 
-// OptimisticTurn is a request to store a consumer's results and renewals, and to lease items. Its
-// conditions, at Grant.Granted, are:
+// OptimisticTurn is a request to store a consumer's results and renewals, and to lease items. The server applies it
+// only if all of the following are true at Grant.Granted:
 //   - the subscription has the Rules, the subscriber is subscribed to it, and the Held leases are unchanged;
-//   - if items are wanted, no counts are unreported, and no lease must be parked or has an incorrect time;
+//   - if items are wanted, there are no unreported counts, and no lease needs parking or has an incorrect time;
 //   - none of the chosen items has expired or is claimed.
 type OptimisticTurn struct {
 	Rules inbox.Rules
@@ -109,8 +109,8 @@ type OptimisticTurn struct {
 	RetriesFirst bool  // if false, new items go first
 	DueSince     int64 // leases that expired before this are left for a later turn
 
-	// If IsFiltered, only Candidates are leased as new items. They are the items in Judged that pass the
-	// filter, ascending. Content is that of the snapshot: see [Reader.Content].
+	// If IsFiltered is set, only Candidates are leased as new items. Candidates lists the items in Judged that pass the
+	// filter, in ascending order. Content is the value of [Reader.Content] in the snapshot in which they were checked.
 	IsFiltered bool
 	Candidates []int64
 	Judged     inbox.Span

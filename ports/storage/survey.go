@@ -2,8 +2,8 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// SurveyReader reads facts about all subscriptions at once. There may be thousands, and one query
-// for each of them would take seconds on a server.
+// SurveyReader reads data about all subscriptions in bulk. There may be thousands of them, and a separate query for
+// each would take seconds on a server.
 type SurveyReader interface {
 	// AllBindings returns the bindings of all subscriptions, by subscription, then
 	// subscriber.

@@ -42,7 +42,7 @@ func CheckConfig(o config.Outbox) error {
 	return nil
 }
 
-// CheckCommands returns the error with which a worker would reject a route's exec: command. It is not part of
+// CheckCommands returns the error that a worker would report for an invalid exec: command in a route. It is not part of
 // [CheckConfig], because prompts must still be accepted (SURE-3.1).
 func CheckCommands(o config.Outbox) error {
 	for _, r := range o.Routes {
