@@ -17,7 +17,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	}
 
 	for _, finding := range status.NeedsUser {
-		line := findingOverview{"need", finding.Text, env.CommandLine(finding.Command...)}
+		line := findingOverview{"need", finding.Text, env.CommandLine(finding.ScriptCommand()...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
 	noteRemedies(env, append(status.NeedsUser, status.WaitingMail...))
