@@ -21,13 +21,13 @@ type enqueueCall struct {
 // faster when many processes publish concurrently (LIB-18).
 //
 // The message is assigned an id when a worker takes it. If no worker does, this Inbox assigns one within a second,
-// unless a backlog is ahead of the message. Until it has an id, the message is listed as a scheduled message that is
-// due.
+// unless there is a backlog ahead of the message. Until it has an id, the message is listed as a scheduled message that
+// is due.
 //
-// Messages that one goroutine passes to Enqueue, Publish and PublishAll on this Inbox become items in the order of the
-// calls. To preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. A
-// Publish through a different Inbox, for example in another process, can overtake an enqueued message if more than 500
-// messages or 16 MiB are waiting for ids, even if the two messages have the same key.
+// Messages that one goroutine passes to Enqueue, Publish and PublishAll on this Inbox become items in call order. To
+// preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. A Publish
+// through a different Inbox, for example in another process, can overtake an enqueued message if more than 500 messages
+// or 16 MiB are waiting for ids, even if the two messages have the same key.
 //
 // Enqueue falls back to an ordinary publish if the message has a dedupe id or a Release time, or is addressed to a
 // mailbox. It also falls back if the store is not PostgreSQL or is wrapped, if you set your own [Options.Clock], or if

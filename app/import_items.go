@@ -14,9 +14,9 @@ const (
 )
 
 // ImportItems republishes the items in an export, in order and with new ids. It works in batches and applies retention,
-// as a publish does. It ignores subscriptions and acks, and it skips and counts scheduled messages and expired items.
-// All lines are checked before the first item is published. If an error occurs after that, the result reports what was
-// stored (CARE-8).
+// as a publish does. It ignores subscriptions and acks, and it skips scheduled messages and expired items but counts
+// them in the result. All lines are checked before the first item is published. If an error occurs after that, the
+// result reports what was stored (CARE-8).
 func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
 	if err := in.readExport(ctx, source, &republisher{in: in}); err != nil {
 		return done, err

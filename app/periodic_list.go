@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/domain/periodic"
 )
 
-// PeriodicJob is a row of [Internal.ListPeriodic], and describes a schedule of [Inbox.PublishEvery]. Its times are Unix seconds.
+// PeriodicJob describes a schedule created by [Inbox.PublishEvery], as returned by [Internal.ListPeriodic]. Its times
+// are in Unix seconds.
 type PeriodicJob struct {
 	Queue string
 	Key   string

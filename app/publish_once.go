@@ -13,9 +13,9 @@ import (
 // for each message. If the queue has a record of a batch with that id and size, nothing is stored, and the results are
 // those of the earlier call. No draft may have a release time or a dedupe id of its own (RPC-7.3).
 //
-// The id is recorded for the first item, and the remaining items have consecutive ids after it: see
-// storage.ItemWriter.InsertAll. The first call checks the id under the write lock too, because a killed client's
-// request can reach the server after the retry does.
+// The id is recorded for the first item, and the remaining items have consecutive ids after it (see
+// storage.ItemWriter.InsertAll). Even the first call checks the id under the write lock, because a killed client's
+// request can reach the server later than its retry.
 func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, drafts []Draft) ([]Published, error) {
 	if err := checkBatchWithOneID(queue, dedupe, drafts); err != nil {
 		return nil, err

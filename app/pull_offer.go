@@ -13,7 +13,7 @@ import (
 // Offer is the plan of a pull together with its items.
 type Offer struct {
 	Plan  inbox.Plan
-	Items []inbox.Item // in the order of the output
+	Items []inbox.Item // in output order
 	// Postponed holds the items omitted to make room for the overhead of a [Recipient]. They stay unread.
 	Postponed []inbox.Item
 	// IsPartial reports that the plan is empty because time ran out before all unread items were checked.
@@ -21,13 +21,13 @@ type Offer struct {
 }
 
 // Recipient is a reader that can adjust or decline a pull, such as an agent's hook. [Internal.PullFor] calls the
-// methods in this order. Any of them may run under the write lock, so none may use the inbox or wait for long.
+// methods in the order listed. Any of them may run under the write lock, so none may use the inbox or wait for long.
 type Recipient interface {
-	// Excess returns how many bytes over the limit an offer's text is, including the recipient's own text. As long as
-	// the result is positive, the pull makes a smaller offer if it can.
+	// Excess returns the number of bytes by which an offer's text, together with the recipient's own text, exceeds the
+	// limit. As long as the result is positive, the pull makes a smaller offer if it can.
 	Excess(Offer) int
-	// Accepts decides whether the pull proceeds. It is called under the write lock, with an offer that may contain
-	// different items from earlier offers.
+	// Accepts decides whether the pull proceeds. It is called under the write lock, with an offer whose items may
+	// differ from those of earlier offers.
 	Accepts(Offer) bool
 	// Format returns the output for the accepted offer.
 	Format(Offer) []byte
@@ -38,7 +38,7 @@ type Recipient interface {
 // Handover is the result of [Internal.PullFor].
 type Handover struct {
 	Pulled
-	Offer      Offer // what was delivered or declined; it has no items if there were none
+	Offer      Offer // what was delivered or declined; has no items if none were available
 	IsDeclined bool
 }
 

@@ -44,10 +44,10 @@ func RowOf(b inbox.Batch) StatusRow {
 	}
 }
 
-// Row returns the result as it is printed.
+// Row returns the result in the form in which it is printed.
 func (n Nacked) Row() NackRow {
 	return NackRow{n.Item, n.Subscription, true, n.Attempts, n.Parked, n.Until}
 }
 
-// Row returns the result as it is printed.
+// Row returns the result in the form in which it is printed.
 func (e Extended) Row() ExtendRow { return ExtendRow{e.Item, e.Subscription, true, e.Until} }

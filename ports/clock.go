@@ -7,7 +7,7 @@ import (
 
 // Clock is a source of time. Implementations must be safe for concurrent use.
 type Clock interface {
-	// Now returns the wall-clock time. Ages, leases and due times depend on it. It can jump in both directions.
+	// Now returns the wall-clock time, which can jump forward or backward. Ages, leases and due times depend on it.
 	Now() time.Time
 	// Elapsed returns the time since an arbitrary fixed point, on a monotonic clock. It is used to time out scans,
 	// evaluations and waits.

@@ -1,7 +1,8 @@
-// Package config reads tundish's configuration file: where the database is, how long queues keep
-// their items, and the settings of the outbox, webhooks, the poller and notifications. Start
-// reading at keys.go, which lists the keys. value.go reads the YAML and builds errors that name the
-// file, the line and the key. sources.go reads sources.yml in the same way.
+// Package config reads tundish's configuration file, which specifies where the database is, how long queues keep their
+// items, and the settings for the outbox, webhooks, the poller and notifications.
+//
+// To read the source, start with keys.go, which lists the keys. The code in value.go parses the YAML and builds errors
+// that identify the file, line and key, and sources.go reads sources.yml in the same way.
 //
 // No guide shows this package, so any release may change it.
 package config
@@ -31,14 +32,14 @@ const (
 	maxFileBytes = 1 << 20 // far more than anybody writes by hand
 )
 
-// Config is a configuration. The zero value means that nothing is set, as without a file
-// (CFG-2).
+// Config holds the settings from a configuration file. The zero value means that nothing is set, as if there were no
+// file (CFG-2).
 type Config struct {
 	// Database is the path of the database, or the address of a server. Empty means the default. A relative path in the
 	// file is resolved against the file's directory, so it is relative only if the file's own path is. The path may
 	// contain "..", so resolve it only with package syspath.
 	Database string
-	// Password is the password from the server's address, which is removed from Database.
+	// Password is the password that was in the server's address. It is removed from Database.
 	Password string
 	// ContainerOnly is the user's promise that the database is opened only from inside a container, and never from the
 	// machine that runs the container. It allows changes to a database in a directory that Docker Desktop or virtiofs
@@ -56,7 +57,7 @@ type Config struct {
 	Warnings []string
 }
 
-// Retention returns the limits of a queue. A queue that the file lists has only the limits given
+// Retention returns the retention limits for a queue. A queue that is listed in the file has only the limits given
 // there, and any other queue has the defaults (CFG-2).
 func (c *Config) Retention(queue string) inbox.Retention {
 	if limits, listed := c.Queues[queue]; listed {
@@ -65,15 +66,14 @@ func (c *Config) Retention(queue string) inbox.Retention {
 	return inbox.DefaultRetention()
 }
 
-// File returns the path of the file that [Load] reads when it is given path. That is the default
-// file if path is empty. A leading ~/ is expanded.
+// File returns the path of the file that [Load] would read for the given path. An empty path selects the default file,
+// and a leading ~/ is expanded.
 func File(path string, home func() (string, error)) (string, error) {
 	return UnderHome(cmp.Or(path, defaultFile), home)
 }
 
-// Load reads the configuration. An empty path means the default file, which need not
-// exist. Any other file must exist (CFG-2). Home is called only if a path begins with ~/
-// (CFG-1). Errors are *domain.Error values.
+// Load reads the configuration. An empty path means the default file, which need not exist. Any other file must exist
+// (CFG-2). The home function is called only if a path begins with ~/ (CFG-1). Errors are *domain.Error values.
 func Load(path string, home func() (string, error)) (Config, error) {
 	file, err := File(path, home)
 	if err != nil {

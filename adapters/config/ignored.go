@@ -6,10 +6,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// IgnoredVariable returns a note if an environment variable points to an inbox other than database, and "" otherwise.
-// These variables are never honored, because a hook or cron job would not see them and would use a different inbox
-// (CFG-1.6). Call it only if the user did not specify the database. The file argument is the configuration file that
-// the user specified, if any.
+// IgnoredVariable returns a note if an environment variable points to an inbox other than the given database, and ""
+// otherwise. Such variables are never honored, because a hook or cron job would not see them and would use a different
+// inbox (CFG-1.6). Call it only if the user did not specify the database. The file argument is the configuration file
+// that the user specified, if any.
 //
 // The note omits the variable's value, which may contain a password.
 func IgnoredVariable(database, file string, getenv func(string) string, home func() (string, error)) string {

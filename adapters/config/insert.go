@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/domain/forges"
 )
 
-// WithTrust adds a watch.trust list to the text of a configuration that has none. The rest of the text is left
-// unchanged. It returns an error if the file's layout does not allow that.
+// WithTrust adds a watch.trust list to the text of a configuration file that does not have one. The rest of the text is
+// left unchanged. It returns an error if the file's layout does not allow that.
 func WithTrust(text []byte, logins []string) ([]byte, error) {
 	lines := []string{"trust:"}
 	for _, login := range logins {
@@ -22,7 +22,7 @@ func WithTrust(text []byte, logins []string) ([]byte, error) {
 	return withSetting(text, []string{"watch"}, lines, func(c Config) bool { return slices.Equal(c.Watch.Trust, logins) })
 }
 
-// WithServer is like WithTrust, but adds a missing server to watch.hosts. The entry has no token_file.
+// WithServer is like WithTrust, but adds a missing server to watch.hosts. The new entry does not include a token_file.
 func WithServer(text []byte, name string, entry forges.Entry) ([]byte, error) {
 	return withSetting(text, []string{"watch", "hosts"}, []string{ServerLine(name, entry)}, func(c Config) bool { return c.Watch.Hosts[name] == entry })
 }

@@ -25,7 +25,7 @@ type Outbox struct {
 // Route specifies how prompts for matching workspaces are delivered.
 type Route struct {
 	Workspace  string // a pattern; empty matches everything
-	Deliver    string // an unparsed SPEC such as exec:PROGRAM; Verify and Ledger are SPECs too
+	Deliver    string // an unparsed SPEC such as exec:PROGRAM, as are Verify and Ledger
 	Verify     string
 	Ledger     string
 	Idempotent bool
@@ -135,8 +135,8 @@ func (r *Route) keys() keys {
 	}
 }
 
-// Check validates the outbox's settings, and returns an error with the line of the first invalid
-// one. Load does not call it, so that the inbox works even if the outbox is misconfigured.
+// Check validates the outbox's settings, and returns an error that gives the line number of the first invalid one. Load
+// does not call it, so that the inbox works even if the outbox is misconfigured.
 func (o *Outbox) Check() error {
 	_, err := o.Complete()
 	if field, ok := errors.AsType[*outbox.FieldError](err); ok {

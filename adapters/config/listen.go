@@ -14,10 +14,9 @@ import (
 
 // Listen holds the webhook settings under the listen key.
 type Listen struct {
-	// Hosts lists the host names, in lower case, that a request may be addressed to besides the
-	// loopback names.
+	// Hosts lists the host names, in lowercase, that requests may be addressed to in addition to the loopback names.
 	Hosts    []string
-	Webhooks []Webhook // in the order of the file
+	Webhooks []Webhook // in the order they appear in the file
 }
 
 // Webhook holds the settings for one service whose webhook events are accepted.
@@ -58,8 +57,8 @@ func (l *Listen) keys(home func() (string, error)) keys {
 	return all
 }
 
-// Secret reads the webhook's secret from its file, without surrounding white space. An empty secret
-// is an error (HOOK-IN-3).
+// Secret reads the webhook's secret from its file and trims any surrounding white space. An empty secret is an error
+// (HOOK-IN-3).
 func (w *Webhook) Secret() (string, error) {
 	if w.SecretFile == "" {
 		return "", w.Wrong("secret_file", "the key is missing; name a file with the secret")

@@ -22,8 +22,8 @@ type Live struct {
 	loadedFile fs.FileInfo // the file as it was at the last reload; nil before the first
 }
 
-// Follow returns a Live that starts with the settings that Load returned for path and home. It does not read the file
-// yet.
+// Follow returns a Live whose initial settings are those that Load returned for path and home. Follow itself does not
+// read the file.
 func Follow(settings Config, path string, home func() (string, error)) *Live {
 	return &Live{settings: settings, home: home, path: sync.OnceValue(func() string {
 		file, err := UnderHome(cmp.Or(path, defaultFile), home)
@@ -35,7 +35,7 @@ func Follow(settings Config, path string, home func() (string, error)) *Live {
 }
 
 // Owner returns HOST:PATH, the machine's host name and the configuration file's path. The database records retention
-// limits under this name, to tell apart the configurations that use it (RET-5).
+// limits under this name, so that it can distinguish between the configurations that share the database (RET-5).
 func (l *Live) Owner() string {
 	host, _ := os.Hostname() // without a host name, the path must do
 	absolute, _ := syspath.Abs(l.path())

@@ -12,8 +12,8 @@ import (
 // Notify holds the settings under the notify key (NOTIFY-1).
 type Notify struct {
 	Command []string // the program and its arguments; nil for none
-	As      string   // the name whose mail causes notifications; empty for the user whom agents are told to ask
-	// NoPlainStops indicates that plain_stops is false, so a stop without a reason is not listed and causes no
+	As      string   // whose mail triggers notifications; defaults to the user that agents are told to ask
+	// NoPlainStops indicates that plain_stops is false, so a stop without a reason is not listed and does not trigger a
 	// notification (SEE-8.6).
 	NoPlainStops bool
 }
@@ -68,5 +68,5 @@ func (v value) readCommand(command *[]string, example string, home func() (strin
 	return err
 }
 
-// UserFile returns the path of the configuration that is read without --config.
+// UserFile returns the path of the configuration file that is read when --config is not given.
 func UserFile(home func() (string, error)) (string, error) { return UnderHome(defaultFile, home) }

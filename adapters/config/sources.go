@@ -25,7 +25,7 @@ const SourcesFile = "~/.config/tundish/sources.yml"
 const sourcesReading = "2"
 
 // ReadSources reads the user's sources.yml, but does not parse it yet. The result's Parse method returns *domain.Error
-// values. The compile function returns the error in a jq expression, if there is one.
+// values. The compile function checks a jq expression and returns an error if it is invalid.
 func ReadSources(home func() (string, error), compile func(string) error) source.File {
 	path, err := UnderHome(SourcesFile, home)
 	if err != nil { // without a home folder, there is no such file

@@ -15,7 +15,7 @@ import (
 // Watch holds the poller settings under the watch key (WATCH-3).
 type Watch struct {
 	Every time.Duration // the time between polls; zero means the default
-	Trust []string      // logins; nil only if the file has no such list
+	Trust []string      // trusted logins; nil only if the file has no such list
 	Hosts forges.Servers
 
 	KeepAwake time.Duration // zero means the default
@@ -28,7 +28,7 @@ func (w *Watch) keys(home func() (string, error)) keys {
 }
 
 // AwakeLimit returns how long the poller keeps the machine awake for any one event that a session is waiting for, or 0
-// if it never does. The default is longer than a host's five-hour usage limit (WATCH-16).
+// if it never does. The default is longer than the five-hour usage limit imposed by an agent's host (WATCH-16).
 func (w *Watch) AwakeLimit() time.Duration {
 	if w.MaySleep {
 		return 0
@@ -108,7 +108,7 @@ func parseKind(name string) (forges.Kind, error) {
 	return "", fmt.Errorf("%q is not a kind of forge; write one of %s", domain.Shorten(name), strings.Join(names, ", "))
 }
 
-// CheckAPIAddress explains why a token must not be sent to an address. It returns "" if the address is acceptable.
+// CheckAPIAddress returns the reason why a token must not be sent to an address, or "" if the address is acceptable.
 func CheckAPIAddress(address string) string {
 	scheme, rest, _ := strings.Cut(address, "://")
 	host, _, _ := strings.Cut(rest, "/")

@@ -30,8 +30,8 @@ type Deliverer struct {
 // A program can outlive its worker, so the next worker must be able to check whether it still runs.
 var _ delivery.RunningReporter = (*Deliverer)(nil)
 
-// New returns a deliverer for a program and its arguments, which are split at spaces. The program is looked up in PATH
-// for each send. Errors have code Invalid.
+// New returns a deliverer that runs the given command, which is split at spaces into a program and its arguments. The
+// program is looked up in PATH for each send. Errors have code Invalid.
 func New(command string) (*Deliverer, error) {
 	program, err := parseCommand(command)
 	if err != nil {
@@ -107,8 +107,8 @@ func (d *Deliverer) classifyExit(e exitStatus) error {
 	return err
 }
 
-// Running reports whether the process of the entry's last send, or another one in its group, is
-// still running on this machine. Such a process may still deliver the entry.
+// Running reports whether the process started for the entry's last send, or any other process in its group, is still
+// running on this machine. Such a process may still deliver the entry.
 func (d *Deliverer) Running(entry outbox.Entry) bool {
 	return entry.Deliverer == Kind && child.IsGroupAlive(entry.PeerID)
 }

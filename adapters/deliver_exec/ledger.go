@@ -9,8 +9,8 @@ import (
 )
 
 // NewLedger returns a probe that runs a command to ask the receiver for the state of a delivery attempt. The command is
-// split at spaces. Its program prints the state, with or without the prefix LEDGER_STATE_, or nothing if it has no
-// record of the attempt. Errors have code Invalid.
+// split at spaces. The program prints the state, with or without the LEDGER_STATE_ prefix, or prints nothing if it has
+// no record of the attempt. Errors have code Invalid.
 func NewLedger(command string) (delivery.LedgerProbe, error) {
 	program, err := parseCommand(command)
 	if err != nil {

@@ -22,8 +22,9 @@ type Verifier struct {
 
 var _ delivery.Verifier = (*Verifier)(nil)
 
-// NewVerifier returns a verifier for a program and its arguments, which are split at spaces. Kind is the kind of
-// deliverer whose sends it can verify, or empty for any. Errors have code Invalid.
+// NewVerifier returns a verifier that runs the given command, which is split at spaces into a program and its
+// arguments. The kind argument identifies the kind of deliverer whose sends it can verify; empty means any. Errors have
+// code Invalid.
 func NewVerifier(kind, command string) (*Verifier, error) {
 	program, err := parseCommand(command)
 	if err != nil {
@@ -36,7 +37,7 @@ func NewVerifier(kind, command string) (*Verifier, error) {
 func (v *Verifier) Kind() string { return v.kind }
 
 // Verify runs the program for one entry. The verdict is inconclusive unless the program prints "delivered" or "absent"
-// and exits with 0. For an inconclusive verdict, the error explains why.
+// and exits with code 0. For an inconclusive verdict, the error explains why.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
 	line, err := encodeEntry(entry)
 	if err != nil {

@@ -32,9 +32,9 @@ var _ delivery.Deliverer = (*Deliverer)(nil)
 
 // New returns a deliverer for a queue. Errors have code Invalid.
 //
-// The publish function must store a message durably in the inbox. If the queue already has one with the same Dedupe, it
-// must do nothing and return nil. Its errors must have codes from package domain, and it must be safe for concurrent
-// use.
+// The publish function must store a message durably in the inbox. If the queue already has a message with the same
+// Dedupe, the function must do nothing and return nil. Its errors must have codes from package domain, and it must be
+// safe for concurrent use.
 func New(queue string, publish func(context.Context, Message) error) (*Deliverer, error) {
 	if err := domain.CheckLabel("queue", queue); err != nil {
 		return nil, err

@@ -28,9 +28,9 @@ const defaultUser = "opencode"
 
 // Options configures New and NewVerifier. The zero value is for a server without a password.
 type Options struct {
-	// Login returns the credentials, and is called before each request. An empty user means
-	// "opencode". An empty password, or a nil function, means no authentication. If it returns an
-	// error, the request is not sent. That error must not contain the password.
+	// Login returns the credentials, and is called before each request. The user name defaults to "opencode". If Login
+	// is nil or returns an empty password, no authentication is used. If it returns an error, which must not contain
+	// the password, the request is not sent.
 	Login func() (user, password string, err error)
 }
 

@@ -1,16 +1,16 @@
-// Package jq evaluates jq expressions with itchyny/gojq, the library behind gh --jq. Start reading
-// at engine.go and program.go.
+// Package jq evaluates jq expressions with itchyny/gojq, the library behind gh --jq. To read the source, start with
+// engine.go and program.go.
 //
-// Simple expressions, such as .payload.action == "closed" or a path, are evaluated directly on the
-// stored JSON text (simple.go, scan.go). All others run on gojq, where a filter gets only the
-// fields that it can read (projection.go). An expression sees only its item (PULL-15), and
-// reject.go rejects everything that would reach outside it.
+// Simple expressions, such as .payload.action == "closed" or a path, are evaluated directly on the stored JSON text
+// (simple.go, scan.go). All others run on gojq, where a filter receives only the fields that it might read
+// (projection.go). An expression sees only its item (PULL-15), and reject.go rejects everything that would reach
+// outside it.
 //
-// An evaluation has a budget of instructions and of work, but no time limit, so whether an expression fails does not
-// depend on the machine. instrument.go inserts calls to guard functions into the syntax tree, cost.go estimates what
-// each operation costs, and meter.go keeps the budget.
+// Each evaluation has an instruction budget and a work budget but no time limit, so whether an expression fails does
+// not depend on the machine. To enforce the budgets, instrument.go inserts calls to guard functions into the syntax
+// tree, cost.go estimates what each operation costs, and meter.go tracks what has been spent.
 //
-// unknown.go detects syntax added by later versions of gojq, so that this package does not misinterpret it.
+// The code in unknown.go detects syntax added by later versions of gojq, so that this package does not misinterpret it.
 package jq
 
 import (

@@ -2,8 +2,8 @@ package jq
 
 import "github.com/itchyny/gojq"
 
-// Equal implements [ports.Expressions] (LIB-2.12). It compares the expressions as gojq prints their syntax trees, without
-// any parentheses around the whole.
+// Equal implements [ports.Expressions] (LIB-2.12). It compares the two syntax trees as printed by gojq, ignoring any
+// parentheses that enclose an entire expression.
 func (e *Engine) Equal(a, b string) bool {
 	if a == b {
 		return true

@@ -1,6 +1,5 @@
-// Package payload validates published JSON, and converts it to the canonical form that is stored.
-// It implements ports.Payloads with the jsontext tokenizer; size limits are left to the
-// application. Start reading at [Codec.Canonical].
+// Package payload validates published JSON, and converts it to the canonical form that is stored. It implements
+// ports.Payloads with the jsontext tokenizer; size limits are left to the application. Start with [Codec.Canonical].
 package payload
 
 import (

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Add validates a message and stores it in tx, where it may also delete rows that were already moved. It needs no other
-// connection to the application's database, and does not need the inbox's lock.
+// Add validates a message and stores it in tx. It may also use tx to delete rows that have already been moved to the
+// inbox. It needs neither a second connection to the application's database nor the inbox's lock.
 func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	draft, err := r.inbox.Prepare(ctx, m)
 	if err != nil {

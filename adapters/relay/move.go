@@ -23,7 +23,7 @@ import (
 //
 // Between reading a batch and publishing it, a move syncs the application's commits, once for all of its rows.
 
-// Flush moves the rows committed so far.
+// Flush moves all rows that have been committed so far to the inbox.
 func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, move{remove: r.table.remove}) }
 
 // move has what differs between the callers of moveAll.

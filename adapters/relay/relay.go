@@ -1,6 +1,6 @@
-// Package relay lets an application publish within a transaction on its own SQLite database. A message is stored as a
-// row in a table there and is moved to the inbox after the commit (LIB-8). move.go explains why each row is published
-// exactly once. identity.go and follow.go explain how a row reaches the right inbox.
+// Package relay lets an application publish within a transaction on its own SQLite database. Each message is stored as
+// a row in a table in that database, and is moved to the inbox after the commit (LIB-8). See move.go for why each row
+// is published exactly once, and identity.go and follow.go for how a row reaches the right inbox.
 //
 // No guide shows this package, so any release may change it.
 package relay
@@ -54,8 +54,9 @@ const registerTime = 5 * time.Second
 // closeTime is how long Close, and the end of a test, wait for either database.
 const closeTime = time.Second
 
-// Open creates the tables in db if they do not exist. inboxPath is the inbox's file, or the address of its server. log
-// returns the current logger. The caller must call Close before it closes the inbox.
+// Open creates the tables in db if they do not exist. The inboxPath argument is the path of the inbox's file or the
+// address of its server, and the log function returns the current logger. The caller must call Close before it closes
+// the inbox.
 func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log func() *slog.Logger) (*Relay, error) {
 	t := table{db}
 	s, err := t.describe(ctx)

@@ -22,8 +22,8 @@ const (
 	warningInterval = time.Minute
 )
 
-// Run moves rows until ctx ends, and then returns nil. It logs temporary errors and retries. If there are several
-// concurrent calls, only one polls, and another takes over when that one returns.
+// Run moves rows to the inbox until ctx ends, and then returns nil. It logs temporary errors and retries. If there are
+// several concurrent calls, only one polls, and another takes over when that one returns.
 func (r *Relay) Run(ctx context.Context) error {
 	select {
 	case r.polling <- struct{}{}:

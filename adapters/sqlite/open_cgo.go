@@ -1,7 +1,7 @@
 //go:build cgo && !tundish_wasm
 
-// Package sqlite opens a store with the SQLite driver of this build: the C library if cgo is
-// enabled and the tag tundish_wasm is not set, and otherwise the WebAssembly one.
+// Package sqlite opens a store with the SQLite driver that was selected at build time. It uses the C library if cgo is
+// enabled and the tundish_wasm build tag is not set, and the WebAssembly driver otherwise.
 //
 // No guide shows this package, so any release may change it.
 package sqlite
@@ -23,6 +23,6 @@ func Open(ctx context.Context, path string, o Options) (*driver.Store, error) {
 // Name is the name of the driver.
 const Name = "cgo"
 
-// Driver returns the name of the driver and the version of SQLite. Unlike Name, it may have to
-// start SQLite.
+// Driver returns the name of the driver and the version of SQLite. It may have to initialize SQLite, so use Name if you
+// need only the name.
 func Driver() (name, version string) { return driver.Driver() }

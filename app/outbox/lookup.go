@@ -22,7 +22,7 @@ type State = outbox.State
 
 // The values of State.
 const (
-	StateWaiting   = outbox.StateWaiting // still in the outbox; with StatusError, it waits for a person
+	StateWaiting   = outbox.StateWaiting // still in the outbox; if it has StatusError, a person must resolve it
 	StateDelivered = outbox.StateDelivered
 	StateDismissed = outbox.StateDismissed
 	StateUnknown   = outbox.StateUnknown // never accepted, or no longer remembered
@@ -31,7 +31,7 @@ const (
 // Lookup reports what happened to the prompt that was passed to [Service.Accept] with the given client message id. It
 // is read-only and returns the same answer in every process that uses the database, so a client can poll it (OUT-9.4).
 //
-// A prompt is remembered for Config.DedupeTTL after it was delivered or dismissed, by default a day. An unknown id is
+// A prompt is remembered for Config.DedupeTTL (one day by default) after it is delivered or dismissed. An unknown id is
 // not an error. If a name is empty or invalid, Lookup returns ErrInvalid.
 func (s *Service) Lookup(ctx context.Context, workspaceID, sessionID, clientMessageID string) (Fate, error) {
 	err := cmp.Or(

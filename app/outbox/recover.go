@@ -100,9 +100,9 @@ func (w *worker) logHeldLanes(ctx context.Context) {
 	}
 }
 
-// Recover marks the interrupted sends of dead workers for verification and returns how many it marked. Run and RunOnce
-// do this themselves. To be sure that a worker is dead, Recover first observes its expired lease for a third of the
-// lease duration, so it can take that long (OUT-5).
+// Recover finds sends that were interrupted because their worker died, marks them for verification, and returns how
+// many it marked. Run and RunOnce do this automatically. To be sure that a worker is dead, Recover first watches its
+// expired lease for a third of the lease duration, so the call can take that long (OUT-5).
 func (s *Service) Recover(ctx context.Context) int {
 	const includeHooks = false
 	allWorkspaces := []Route{{}} // an empty pattern matches every workspace

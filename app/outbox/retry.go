@@ -11,7 +11,7 @@ import (
 
 // RetryOptions configures [Service.RetryWith].
 type RetryOptions struct {
-	// Resend sends an entry with an unknown outcome again. It may arrive twice.
+	// Resend sends the entry again even though the outcome of its last send is unknown, so it may arrive twice.
 	Resend bool
 }
 
@@ -21,13 +21,13 @@ var ErrFateUnknown error = &domain.Error{
 	Remedy: "look at the session, then dismiss the entry or send it again",
 }
 
-// Retry resumes the delivery of an entry in error. All counters are reset, except the attempt number
-// (OUT-8). The result is valid only if the error is nil.
+// Retry resumes the delivery of an entry that is in error. All counters except the attempt number are reset (OUT-8).
+// The result is valid only if the error is nil.
 //
 // If the entry's outcome is unknown, the worker verifies it first. The calling process does not need a verifier of its
 // own. The exception is an entry whose Reason is "no verifier": if this Service has none either, the error is
-// [ErrFateUnknown]. In that case, have a person inspect the session, and then call [Service.Dismiss], or
-// [Service.RetryWith] with Resend.
+// [ErrFateUnknown]. In that case, have a person inspect the session, and then either call [Service.Dismiss] or call
+// [Service.RetryWith] with Resend set.
 func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) (RetryResult, error) {
 	return s.RetryWith(ctx, workspaceID, sessionID, id, RetryOptions{})
 }

@@ -12,7 +12,7 @@ import (
 
 // Entry is an accepted prompt. A deliverer or a hook usually needs these fields:
 //
-//	ID               string           ob_ and a UUID
+//	ID               string           ob_ followed by a UUID
 //	WorkspaceID      string
 //	SessionID        string
 //	UserID           string
@@ -101,11 +101,11 @@ var (
 	ErrLeaseLost = outbox.ErrLeaseLost // during a send: another worker took over the lane
 )
 
-// DefaultConfig returns the defaults.
+// DefaultConfig returns the default configuration.
 func DefaultConfig() Config { return outbox.DefaultConfig() }
 
-// Ambiguous marks err as an unknown outcome. The entry is verified rather than blindly sent again. If err is nil,
-// Ambiguous returns nil.
+// Ambiguous marks err to indicate that the outcome of the send is unknown. The entry is verified rather than blindly
+// sent again. If err is nil, Ambiguous returns nil.
 func Ambiguous(err error) error { return outbox.Ambiguous(err) }
 
 // Transient marks err as a failure to reach the receiver. Nothing was sent, and the next send has the same attempt
@@ -122,20 +122,21 @@ func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(er
 // A job handler can also return it, in place of RetryAfter from package tundish.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
-// Park marks err, which may be nil, so that the worker gives up on the entry immediately. The entry goes to
-// [StatusError], where it waits for a person; its workspace is not parked. If err is a timeout or a broken connection,
-// or the deliverer's context has ended, the outcome is unknown instead, as after [Ambiguous].
+// Park marks err, which may be nil, so that the worker gives up on the entry immediately. The entry moves to
+// [StatusError] until a person resolves it. Its workspace is not parked. If err is a timeout or a broken connection, or
+// the deliverer's context has ended, the outcome is unknown instead, as with [Ambiguous].
 //
 // It is equivalent to Park in package tundish, so a job handler can also return it.
 func Park(err error) error { return &domain.ParkError{Err: err} }
 
-// Pointless is like [Park], but asserts that the receiver definitely rejected the entry, whatever kind of error err is.
+// Pointless is like [Park], but asserts that the receiver definitely rejected the entry, regardless of what kind of
+// error err is.
 func Pointless(err error) error { return outbox.Pointless(err) }
 
 // Deliverer delivers one entry. Its context expires after DeliveryTimeout and is independent of the context passed to
 // Accept or Run.
 //
-// A nil error means delivered. An error can be marked with [Ambiguous], [Transient], [RetryAfter],
+// A nil error means that the entry was delivered. An error can be marked with [Ambiguous], [Transient], [RetryAfter],
 // [PriorAttemptPending], [Park] or [Pointless].
 //
 // An unmarked error counts as an unknown outcome if it is a timeout, a broken connection or a cancellation, or if the
@@ -161,8 +162,8 @@ func (d Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 // expires after VerifyTimeout.
 type Verifier func(ctx context.Context, workspaceID, sessionID string, e Entry) Verdict
 
-// Kind implements [delivery.Verifier]. It returns "", which means that the function can verify the
-// sends of any kind of deliverer.
+// Kind implements [delivery.Verifier]. It returns "", which means that the function can verify sends from any kind of
+// deliverer.
 func (Verifier) Kind() string { return "" }
 
 // Verify implements [delivery.Verifier].

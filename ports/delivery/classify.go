@@ -13,8 +13,8 @@ import (
 
 // Classify marks a network error as transient or ambiguous, so that deliverers can return such errors directly
 // (OUT-15). A failure to connect is transient. A timeout, a broken connection or a canceled context is ambiguous,
-// because the receiver may have received the entry. Other errors, and those whose marks already indicate whether the
-// entry arrived, are returned unchanged.
+// because the receiver may have received the entry. Any other error is returned unchanged, as is an error that is
+// already marked to indicate whether the entry arrived.
 func Classify(err error) error {
 	if outbox.TellsOfArrival(err) {
 		return err

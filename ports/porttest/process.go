@@ -12,8 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Named is a Place that other processes can open by its name. The TestMain of the adapter
-// must call [Main].
+// Named is a Place that other processes can open by name. The adapter's TestMain must call [Main].
 type Named interface {
 	Place
 	Name() string
@@ -25,7 +24,7 @@ const (
 	taskVariable  = "TUNDISH_PORTTEST_TASK"
 )
 
-// Main runs the tests, or performs the task for which a test started this process.
+// Main runs the tests. If this process was started by a test, Main performs the task requested by that test instead.
 func Main(run func() int, open func(name string) (storage.Store, error)) int {
 	name := os.Getenv(placeVariable)
 	if name == "" {
@@ -96,8 +95,8 @@ func start(t testing.TB, place Named, task string) (*exec.Cmd, *bufio.Reader, er
 	return cmd, bufio.NewReader(out), nil
 }
 
-// Hold starts a process that holds the write lock of a place, with an uncommitted item. The process exits when the test
-// ends.
+// Hold starts a process that takes a place's write lock, inserts an item and never commits. The process exits when the
+// test ends.
 func Hold(t testing.TB, place Named) *os.Process {
 	t.Helper()
 	process, held := BeginHold(t, place)
@@ -105,7 +104,8 @@ func Hold(t testing.TB, place Named) *os.Process {
 	return process
 }
 
-// BeginHold is like Hold, for a lock that others may be holding. Held waits until the process has acquired it.
+// BeginHold is like [Hold], but can be used while another process holds the lock. The returned held function waits
+// until the new process has acquired it.
 func BeginHold(t testing.TB, place Named) (process *os.Process, held func()) {
 	t.Helper()
 	cmd, out, err := start(t, place, "hold")

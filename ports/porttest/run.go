@@ -6,10 +6,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Place is a location for one database, such as a path. A new one has no database yet.
+// Place is a location for one database, such as a path. A new place does not contain a database yet.
 type Place interface {
-	// Open returns a new store for the place. Several stores can be open at once. It is called on the test's own
-	// goroutine. The suite closes each store once before the test ends.
+	// Open returns a new store for the place. Several stores can be open at once. The method is called on the test's
+	// own goroutine. The suite closes each store once before the test ends.
 	Open(t testing.TB) storage.Store
 }
 
@@ -19,8 +19,7 @@ type Finder interface {
 	Exists(t testing.TB) bool
 }
 
-// Breaker is a Place that can make the stored rules of a subscription unusable while
-// stores are open (PULL-10).
+// Breaker is a Place that can make a subscription's stored rules unusable while stores are open (PULL-10).
 type Breaker interface {
 	Place
 	Break(t testing.TB, subscription string)
@@ -29,9 +28,9 @@ type Breaker interface {
 // Factory returns a new place, which lasts as long as the test.
 type Factory func(t testing.TB) Place
 
-// Run checks the inbox of the subject's stores against the comments in ports/storage, and never uses their outbox. It
-// also compares their results for random operations with those of the oracle. The memory store passes itself as the
-// oracle.
+// Run tests the subject store's inbox against the contract documented in ports/storage, and never uses its outbox. It
+// also applies random operations to both the subject and the oracle, and compares the results. The memory store's own
+// tests use that store as the oracle too.
 func Run(t *testing.T, subject, oracle Factory) {
 	t.Helper()
 

@@ -3,21 +3,22 @@
 // docs/rules.md.
 //
 // A store only persists data. It does not apply rules, read a clock, or generate ids other than the next number in a
-// sequence. A server can report its time, though, and the PostgreSQL store duplicates some rules in SQL to save round
-// trips: see [Capabilities].
+// sequence. There are two exceptions: a server can report its time, and the PostgreSQL store duplicates some rules in
+// SQL to save round trips (see [Capabilities]).
 //
 // # Choosing a store
 //
-// tundish.Open chooses a store for you. To choose one in code, open it, pass it to app.New, and close it when you are
+// tundish.Open chooses a store for you. To choose one yourself, open it, pass it to app.New, and close it when you are
 // done. These packages are in the adapters directory:
 //
-//	package       opens its store with
+//	package       how to open a store
 //	sqlite_cgo    sqlitecgo.Open(ctx, path, sqlitecgo.Options{Expressions: jq.New()})
 //	sqlite_wasm   sqlitewasm.Open(ctx, path, sqlitewasm.Options{Expressions: jq.New()})
 //	postgres      postgres.Open(url)
 //	memory        memory.New().Open()
 //
-// The following code runs a worker on any store, including your own. The packages jq and payload are in adapters too.
+// The following code runs a worker on any store, including your own. The jq and payload packages are also in the
+// adapters directory.
 //
 //	chosen, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 //	if err != nil {
@@ -28,25 +29,27 @@
 //		return ship(ctx, d.Payload)
 //	})
 //
-// Such an inbox reads no configuration. To get Cancel and Outbox, write &tundish.Inbox{Inbox: chosen}. The result can
-// publish in your transaction only on an unwrapped PostgreSQL store.
+// An inbox that you create in this way does not read a configuration file. To use Cancel and Outbox, wrap the inbox as
+// &tundish.Inbox{Inbox: chosen}. The resulting inbox can publish within your own transaction only if the store is an
+// unwrapped PostgreSQL store.
 //
 // # Three rules
 //
-//  1. A feature is a required method of [Reader], [Writer] or [Outbox], so the compiler tells you what your store
-//     lacks, and package porttest checks each method.
+//  1. Every feature is a required method of [Reader], [Writer] or [Outbox], so the compiler tells you what your store
+//     is missing, and package porttest checks each method.
 //  2. An optional capability is a value that may be nil: a field of [Capabilities], or the result of [Reader.Lines] or
 //     [Reader.Remote]. Package app never inspects the type of a store, so a wrapper loses nothing.
 //  3. A caller's options are passed as arguments. A context carries only what belongs to the call itself: its deadline,
 //     [Urgency] and [IsDatabaseRequired]. A store may ignore the last two.
 //
-// A release may add methods to these interfaces. The changelog then lists them.
+// A release may add methods to these interfaces. Any additions are listed in the changelog.
 //
 // # Writing a store
 //
 // You need two types. One is the [Store], which runs transactions. The other is a transaction, which can serve as both
-// [Reader] and [Writer]. Those two consist of small interfaces, whose comments are the contract: read them with go doc
-// -all. Most methods are a lookup or a loop over one table, and a loop over all rows is correct, though slow.
+// [Reader] and [Writer]. Both of these are composed of small interfaces whose comments define the contract; you can
+// read them with go doc -all. Most methods are a lookup in one table or a loop over it. Looping over all rows is slow,
+// but correct.
 //
 // Start by stubbing out the optional parts:
 //
@@ -63,9 +66,10 @@
 //		return &domain.Error{Code: domain.Unsupported, Text: "this store cannot order jobs by key"}
 //	}
 //
-// Then write View, Update, Check and Close, and the methods for these tables. The types are those of domain/inbox.
+// Then implement View, Update, Check and Close, followed by the methods for the tables below. The record types are
+// defined in domain/inbox.
 //
-//	record         its key                          is deleted together with
+//	record         key                              deleted together with
 //	Item           ID
 //	Subscription   Name
 //	Binding        Subscription, Subscriber         its subscription
@@ -77,22 +81,23 @@
 //	Scheduled      Number
 //	State          Name
 //
-// A store also keeps the three sequences of [inbox.Last], and the time of each subscriber's last delivery. Check
-// reports each subscription whose Broken field is set, and any damage that your database can find. A store sets Broken
-// when it cannot parse the rules that it has stored: see [inbox.RulesFor]. That never happens in a map-based store.
+// A store also keeps the three sequences described by [inbox.Last], and the time of each subscriber's last delivery.
+// Check reports each subscription whose Broken field is set, and any damage that your database can detect. A store sets
+// Broken when it cannot parse the rules that it has stored (see [inbox.RulesFor]), which never happens in a map-based
+// store.
 //
 // In a map-based store, have Update modify a copy and swap it in on commit, so that View needs no lock. For the write
 // lock, use a channel, because the wait must be cancelable through the context. This also applies to bbolt, whose own
-// lock cannot be interrupted. Give bbolt a large InitialMmapSize, or an Update waits for each View when the file grows.
-// Package porttest shows how to test the result.
+// lock cannot be interrupted. Give bbolt a large InitialMmapSize, or an Update will have to wait for all open Views
+// whenever the file grows. Package porttest shows how to test the result.
 //
 // # Data requirements
 //
 // A store keeps every field of a record, returns each value byte for byte, and compares names bytewise. It must not
-// decode and re-encode a payload's JSON. A nil Key differs from an empty one. The inbox's times are whole Unix seconds,
-// and the outbox's have milliseconds.
+// decode and re-encode a payload's JSON. A nil Key differs from an empty one. Inbox times are whole Unix seconds, and
+// outbox times have millisecond precision.
 //
-//	value                                                   up to
+//	value                                                   maximum size
 //	a payload                                               16 MiB
 //	the name of a queue, a key, a dedupe id                 255 bytes of UTF-8
 //	the name of a subscription or a subscriber              64 bytes
@@ -108,7 +113,8 @@
 //
 // Slices are ordered as described in each method's comment. If nothing is found, the result is empty, and there is no
 // error. A store shares no memory with its caller: it copies the payloads, keys and data that it keeps or returns.
-// Acks, Failures, LeasesOn and ShownOn may receive unknown or duplicate ids, which add nothing to the result.
+// Acks, Failures, LeasesOn and ShownOn may be passed unknown or duplicate ids. Neither kind adds anything to the
+// result.
 //
 // Errors are *[domain.Error] values with an appropriate code, such as Busy, Full, ReadOnly or Corrupt. If a context has
 // ended, the code is Deadline, and Err is its [context.Cause]. A call that violates a documented precondition fails
@@ -117,9 +123,9 @@
 // # Wrapping a store
 //
 // Embed a [Store], a [Reader] or a [Writer], and override what you need. A wrapper keeps every feature and sees every
-// transaction. In exchange, it gives up the [Shortcuts], which matter on a server. To change a backup, the clock or
-// anything else in [Capabilities], override the Capabilities method and set that field. A Backup or Clock method on the
-// wrapper is never called.
+// transaction. In exchange, it gives up the [Shortcuts], which improve performance on a server. To customize backups,
+// the clock or anything else in [Capabilities], override the Capabilities method and set that field. A Backup or Clock
+// method on the wrapper is never called.
 //
 // The following wrapper times the inbox's writes. Override View in the same way to time its reads.
 //

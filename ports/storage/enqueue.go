@@ -6,9 +6,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// FirstLocklessNumber is the start of the range of numbers for scheduled messages that a server stores without the
-// write lock. These are messages that were enqueued or published in a caller's transaction. [ScheduleWriter.Schedule]
-// assigns numbers below it.
+// FirstLocklessNumber is the first number in the range reserved for scheduled messages that a server stores without
+// taking the write lock, namely those that were enqueued, or published in a caller's transaction.
+// [ScheduleWriter.Schedule] assigns numbers below it.
 const FirstLocklessNumber = 1<<53 - 1<<48
 
 // EnqueueRequest is a request to store messages durably without the write lock, as scheduled messages that are due
@@ -17,7 +17,8 @@ const FirstLocklessNumber = 1<<53 - 1<<48
 type EnqueueRequest struct {
 	// Messages must not be empty. Only the Queue, Key, Payload and ExpiresAt fields are used.
 	Messages []inbox.Scheduled
-	// Patience is the timeout for any wait, or 0 for none. If it elapses, nothing is stored and no error is returned.
+	// Patience is the timeout for any wait, or 0 for none. If the timeout expires, nothing is stored and no error is
+	// returned.
 	Patience time.Duration
 }
 

@@ -18,7 +18,7 @@ var ErrNoOutbox error = &domain.Error{
 // an outbox service on it succeeds, but accepting a prompt fails.
 type NoOutbox struct{}
 
-// Capabilities returns the zero value. Override it if your store has any.
+// Capabilities returns the zero value. Override it if your store has any optional capabilities.
 func (NoOutbox) Capabilities() Capabilities { return Capabilities{} }
 
 // ViewOutbox runs fn on an empty outbox.

@@ -13,8 +13,8 @@ import (
 
 // OptimisticPublish is a request to turn the due messages of some queues into items, to store new messages, and to
 // apply the queues' limits. The server applies it only if all of the following are true at Now:
-//   - the States are as given, and no delay was started by an incorrect clock;
-//   - the limits would park no item, drop none, and remove no dead letter with a warning;
+//   - the stored states match States, and no delay was started by an incorrect clock;
+//   - applying the limits would not park or drop any item, or remove a dead letter with a warning;
 //   - in each queue that receives due messages, the new items are not all duplicates.
 type OptimisticPublish struct {
 	Now    int64
@@ -38,7 +38,7 @@ type QueuePublish struct {
 	retention.Bounds
 }
 
-// Message is a new message of an [OptimisticPublish]. If At is 0, it becomes an item immediately.
+// Message is a new message in an [OptimisticPublish]. If At is 0, it becomes an item immediately.
 type Message struct {
 	inbox.Scheduled
 	RenewsDedupe bool // a duplicate restarts the period for which its dedupe id is remembered
@@ -47,10 +47,10 @@ type Message struct {
 // PublishOutcome is the result of an [OptimisticPublish].
 type PublishOutcome struct {
 	Tried  bool          // the request acquired the lock
-	Stored bool          // its conditions held
-	States []inbox.State // the current states, if they differ from those of the request
+	Stored bool          // the request's conditions were met
+	States []inbox.State // the current states, if they differ from those in the request
 
-	Messages []MessageOutcome // one per message, grouped by queue in the order of the request
+	Messages []MessageOutcome // one per message, grouped by queue in request order
 	Queues   []QueueOutcome   // one per queue; nil if the response was lost
 }
 
@@ -76,23 +76,23 @@ type QueueOutcome struct {
 
 	// The remaining fields are zero unless a retention limit applied.
 	Subscribed bool
-	Removed    int // by the count limit
+	Removed    int // number of items removed by the count limit
 	Step       retention.Step
 }
 
 // Prospect holds the facts that determine whether a consumer without a filter would find work on its next turn.
 type Prospect struct {
-	Position  int64 // of the subscription
+	Position  int64 // the subscription's position
 	HasReport bool  // there are unreported counts
-	HasDue    bool  // scheduled messages of the queue are due
+	HasDue    bool  // the queue has scheduled messages that are due
 	HasNew    bool  // the queue has had items after Position
 	HasRetry  bool  // a lease has expired; read only if HasNew is false
-	IsPaused  bool  // a store need not read it unless HasNew or HasRetry is true
+	IsPaused  bool  // a store may leave this unset unless HasNew or HasRetry is true
 }
 
 // OptimisticTurn is a request to store a consumer's results and renewals, and to lease items. The server applies it
 // only if all of the following are true at Grant.Granted:
-//   - the subscription has the Rules, the subscriber is subscribed to it, and the Held leases are unchanged;
+//   - the subscription's rules match Rules, the subscriber is still subscribed, and the leases in Held are unchanged;
 //   - if items are wanted, there are no unreported counts, and no lease needs parking or has an incorrect time;
 //   - none of the chosen items has expired or is claimed.
 type OptimisticTurn struct {
@@ -101,9 +101,9 @@ type OptimisticTurn struct {
 
 	Held     []inbox.Lease // each is replaced by an ack or by another lease
 	Acked    []int64
-	Notes    []string // one for each of Acked, or nil if none has a note
+	Notes    []string // one for each item in Acked, or nil if there are no notes
 	Put      []inbox.Lease
-	Failures []inbox.Failure // for [FailureWriter.AddFailure]; they belong to different items of Held, and have no Number
+	Failures []inbox.Failure // for [FailureWriter.AddFailure]; at most one per item in Held, with Number unset
 
 	Wanted       int   // maximum number of items to lease
 	RetriesFirst bool  // if false, new items go first
@@ -125,11 +125,11 @@ type TurnOutcome struct {
 	Tried   bool // the request acquired the lock
 	Stored  bool
 	Leases  []inbox.Lease
-	Items   []inbox.Item // one for each lease; some may lack their keys and payloads: see [Shortcuts.ReadContents]
+	Items   []inbox.Item // one per lease; some may lack keys and payloads (see [Shortcuts.ReadContents])
 
 	Recovered     bool  // the response was lost, so the fields below are unknown
-	HasMore       bool  // with order by key, the next turn may find items even though this one left workers idle
+	HasMore       bool  // with OrderByKey, the next turn may find items even though this one left workers idle
 	Retries       int   // how many of the leases are retries
-	Before, After int64 // the subscription's position
-	HasDue        bool  // scheduled messages of the queue are due
+	Before, After int64 // the subscription's position before and after the turn
+	HasDue        bool  // the queue has scheduled messages that are due
 }

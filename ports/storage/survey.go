@@ -5,11 +5,9 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // SurveyReader reads data about all subscriptions in bulk. There may be thousands of them, and a separate query for
 // each would take seconds on a server.
 type SurveyReader interface {
-	// AllBindings returns the bindings of all subscriptions, by subscription, then
-	// subscriber.
+	// AllBindings returns the bindings of all subscriptions, sorted by subscription, then subscriber.
 	AllBindings() ([]inbox.Binding, error)
-	// LastDeliveries returns what LastDelivery returns, for all subscribers that have ever
-	// received an item.
+	// LastDeliveries is like LastDelivery, but covers all subscribers that have ever received an item.
 	LastDeliveries() (map[string]int64, error)
 	// Claims returns a summary for each subscription that has acks or leases, keyed by name.
 	Claims() (map[string]Claims, error)
@@ -25,7 +23,7 @@ type Claims struct {
 	Last   int64 // the highest id of an item with an ack or a lease
 }
 
-// QueuePosition is a position in a queue: after an item, or before all if After is 0.
+// QueuePosition is a position in a queue, just after an item. If After is 0, the position is before the first item.
 type QueuePosition struct {
 	Queue string
 	After int64

@@ -19,7 +19,7 @@ const (
 	Registered Wakeup = 'r' // the waiter has just become visible to other processes
 )
 
-// Waiter receives the wake-ups of [Capabilities.Await].
+// Waiter receives the wake-ups requested with [Capabilities.Await].
 type Waiter struct {
 	Topic string
 	// Group names the waiters that compete for the same items, such as the consumers of one subscription. A new item

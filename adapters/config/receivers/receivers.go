@@ -1,4 +1,4 @@
-// Package receivers builds the deliverers, verifiers and ledgers that the outbox's routes name, and reads their
+// Package receivers builds the deliverers, verifiers and ledgers named in the outbox's routes, and reads their
 // credentials from the environment. It implements routes.Receivers, and is a separate package because it links in HTTP
 // support.
 //
@@ -42,7 +42,7 @@ type receivers struct {
 	folder    workdir.Folder // for a relative path of the token's file
 }
 
-// New returns the receivers of this process.
+// New returns the receivers that are available to this process.
 func New(local routes.Local) routes.Receivers {
 	return receivers{lookupEnv: os.LookupEnv, local: local, folder: workdir.Current()}
 }

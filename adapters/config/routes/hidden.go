@@ -11,7 +11,7 @@ import (
 )
 
 // HiddenWarnings returns a warning for each configured route whose safeguards are lost because a --deliver route
-// captures its prompts (OUT-22.9).
+// overrides it (OUT-22.9).
 func HiddenWarnings(fromFlags []outbox.Route, configured []config.Route) (warnings []string) {
 	for _, flag := range fromFlags {
 		for _, route := range configured {

@@ -1,11 +1,10 @@
-// Package routes builds the outbox's routes from the configuration and from --deliver. Start
-// reading at [Builder.Routes].
+// Package routes builds the outbox's routes from the configuration and from --deliver. Start with [Builder.Routes].
 //
 // No guide shows this package, so any release may change it.
 //
-// A route names its receiver, verifier and ledger by a string called a SPEC, such as exec:PROGRAM. A SPEC has two parts
-// (spec.go): its form, here "exec", and the rest, here PROGRAM. The caller supplies the adapters through [Receivers],
-// so the tundish program can check a configuration without linking HTTP.
+// A route names its receiver, verifier and ledger with a string called a SPEC. A SPEC has two parts, the form and the
+// rest (see spec.go). In exec:PROGRAM, for example, the form is "exec" and the rest is PROGRAM. The caller supplies the
+// adapters through [Receivers], so the tundish program can check a configuration without linking in HTTP support.
 package routes
 
 import (
@@ -22,23 +21,22 @@ const (
 	FormMail     = "mail" // has no second part
 )
 
-// Receivers builds the adapter that a SPEC, such as exec:PROGRAM, describes. Its errors have code Invalid and never
-// include secrets.
+// Receivers builds the adapter described by a SPEC such as exec:PROGRAM. Its errors have code Invalid and never include
+// secrets.
 type Receivers interface {
 	// Deliverer builds the deliverer for a SPEC.
 	Deliverer(form, rest string) (delivery.Deliverer, error)
-	// Verifier builds the verifier for a SPEC of the form exec or opencode. Kind is the kind of the
+	// Verifier builds the verifier for a SPEC of the form exec or opencode. The kind argument identifies the kind of
 	// deliverer whose sends it will verify.
 	Verifier(form, rest, kind string) (delivery.Verifier, error)
 	// Ledger builds the probe for a SPEC of the form exec.
 	Ledger(rest string) (delivery.LedgerProbe, error)
-	// Check verifies, when a worker starts, that what a SPEC needs is available. If something is
-	// missing that may still be installed later, such as a program, it returns a warning instead of
-	// an error.
+	// Check is called when a worker starts, to verify that everything a SPEC needs is available. If something is
+	// missing but could still be installed later, such as a program, Check returns a warning instead of an error.
 	Check(form, rest string) (warning string, err error)
 }
 
-// Local holds what the inbox and mail forms need. Both deliver to the outbox's own database.
+// Local holds the dependencies of the inbox and mail forms, both of which deliver to the outbox's own database.
 type Local struct {
 	Inbox  *app.Inbox
 	Sender string // the name under which the mail form sends messages

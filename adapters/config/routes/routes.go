@@ -13,8 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 )
 
-// CheckConfig checks the outbox's settings and the syntax of its routes, without building any
-// adapter.
+// CheckConfig checks the outbox's settings and the syntax of its routes, without building any adapters.
 func CheckConfig(o config.Outbox) error {
 	if err := o.Check(); err != nil {
 		return err
@@ -43,7 +42,7 @@ func CheckConfig(o config.Outbox) error {
 }
 
 // CheckCommands returns the error that a worker would report for an invalid exec: command in a route. It is not part of
-// [CheckConfig], because prompts must still be accepted (SURE-3.1).
+// [CheckConfig], because such an error must not prevent prompts from being accepted (SURE-3.1).
 func CheckCommands(o config.Outbox) error {
 	for _, r := range o.Routes {
 		for _, part := range []struct{ key, text string }{{"deliver", r.Deliver}, {"verify", r.Verify}, {"ledger", r.Ledger}} {
@@ -94,8 +93,8 @@ func (m *Builder) parseAndRecord(what, text string, forms ...string) (spec, erro
 	return parsed, err
 }
 
-// CheckReady checks the SPECs of the built routes before a worker starts. A secret that cannot be read
-// is an error. For something that may still be installed, such as a program, it calls warn.
+// CheckReady checks the SPECs of the built routes before a worker starts. A secret that cannot be read is an error. If
+// something is missing but could still be installed later, such as a program, CheckReady calls warn instead.
 func (m *Builder) CheckReady(warn func(string)) error {
 	for _, s := range m.specs {
 		warning, err := m.Check(s.form, s.rest)
@@ -169,9 +168,9 @@ func (m *Builder) Routes(delivers []string, o config.Outbox) (all []outbox.Route
 	return all, nil
 }
 
-// WithoutReceivers returns the configured limits and routes for a command that contacts no receiver. The
-// routes have only the settings that affect the state of prompts: the order of delivery, and whether
-// the receiver ignores duplicates.
+// WithoutReceivers returns the configured limits and routes for a command that does not contact any receiver. The
+// routes have only the settings that affect the state of prompts: the order of delivery, and whether the receiver
+// ignores duplicates.
 func WithoutReceivers(o config.Outbox) outbox.Options {
 	all := make([]outbox.Route, len(o.Routes))
 	for i, r := range o.Routes {

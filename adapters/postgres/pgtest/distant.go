@@ -12,15 +12,15 @@ import (
 	"time"
 )
 
-// Distant is a TCP port at which a server appears to be far away. Only the first response on each connection is
-// delayed, so tests stay fast and count round trips instead.
+// Distant is a TCP proxy that makes a server appear to be far away. To keep tests fast, it delays only the first
+// response on each connection. Tests count round trips instead of timing them.
 type Distant struct {
 	Host      string       // includes the port
 	Trips     atomic.Int64 // round trips, except those that only roll back
 	Rollbacks atomic.Int64 // rollbacks that were sent on their own
 }
 
-// Distant forwards connections to the server, or to its pooler, until the test ends.
+// Distant starts a proxy that forwards connections to the server, or to its pooler, until the test ends.
 func (s *Server) Distant(tb testing.TB, pooled bool, trip time.Duration) *Distant {
 	tb.Helper()
 	listener, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", "127.0.0.1:0")

@@ -1,4 +1,4 @@
-// Package pgtest starts a PostgreSQL server and a pgbouncer for tests.
+// Package pgtest starts a PostgreSQL server and a PgBouncer instance for tests.
 //
 // No guide shows this package, so any release may change it.
 //
@@ -9,7 +9,7 @@
 //	func TestStore(t *testing.T) {
 //		address := pgtest.Shared(t).Address("schema")
 //
-// If PostgreSQL is not installed, such tests are skipped. With CI=true, they fail.
+// If PostgreSQL is not installed, such tests are skipped. If CI=true is set, they fail instead.
 //
 // You need this package only if your own tests should run against a temporary server.
 package pgtest
@@ -55,7 +55,7 @@ func Shared(t testing.TB) *Server {
 	return server
 }
 
-// Optional is like Shared, for a test that can run without the server. It returns nil if there is none.
+// Optional is like [Shared], but returns nil if there is no server. Use it in tests that can run without one.
 func Optional(t testing.TB) *Server {
 	t.Helper()
 	server, reason := running()
@@ -98,7 +98,7 @@ func unavailable(t testing.TB, reason string) {
 // Address returns the address of an inbox on the server.
 func (s *Server) Address(schema string) string { return s.address(serverPort, schema) }
 
-// Pooled returns the address of the same inbox through pgbouncer in transaction mode.
+// Pooled returns the address of the same inbox through PgBouncer in transaction mode.
 func (s *Server) Pooled(schema string) string { return s.address(poolerPort, schema) }
 
 func (s *Server) address(port int, schema string) string {

@@ -22,9 +22,9 @@ const (
 
 // Settings specifies how to start a server.
 type Settings struct {
-	Pooled bool     // with a pgbouncer in front
+	Pooled bool     // run PgBouncer in front of the server
 	Config []string // server settings, such as "max_connections=10"
-	Hosts  string   // where clients may connect from besides the socket, such as "10.0.0.0/24"
+	Hosts  string   // addresses that may connect in addition to the socket, such as "10.0.0.0/24"
 }
 
 // Server is a running server. Its directory contains the data and the sockets.
@@ -176,7 +176,7 @@ func exists(path string) bool { _, err := os.Stat(path); return err == nil }
 // Crash kills the server as a power failure would, and restarts it.
 func (s *Server) Crash() error { return s.Outage(func() {}) }
 
-// Outage is like Crash, but calls the function meanwhile while the server is down.
+// Outage is like [Server.Crash], but calls the given function while the server is down.
 func (s *Server) Outage(meanwhile func()) error {
 	stop := exec.Command(filepath.Join(filepath.Dir(s.args[0]), "pg_ctl"), "stop", "-D", filepath.Join(s.dir, "data"), "-m", "immediate")
 	if out, err := asUser(stop, s.dir).CombinedOutput(); err != nil {
