@@ -1,5 +1,5 @@
-// Package domain defines the error type and codes that all layers use, and the rules for text that they share.
+// Package domain defines the error type and error codes used by every layer, along with shared rules for handling text.
 //
-// Its subpackages contain the rest of the library's rules. They are pure: they do no I/O, and take the current time as
-// an argument. Start with domain/inbox and domain/outbox.
+// Its subpackages contain the rest of the library's rules. All of them are pure: they perform no I/O and take the
+// current time as an argument. Start with domain/inbox and domain/outbox.
 package domain

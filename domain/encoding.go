@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// TrimBOM returns text without the byte order mark that some editors put before UTF-8 (IN-1).
+// TrimBOM returns text without the byte order mark that some editors add at the start of a UTF-8 file (IN-1).
 func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF")) }
 
 // CheckEncoding returns an error with code Invalid if the first bytes of an input show that it is UTF-16, UTF-32 or
@@ -42,8 +42,8 @@ func CheckEncoding(what string, start []byte) error {
 	return invalid("convert it with iconv -f "+name+" -t UTF-8", "%s is not valid UTF-8: it looks like %s", what, name)
 }
 
-// CheckUTF8 returns an error with code Invalid unless text is valid UTF-8. The error names the
-// encoding as CheckEncoding does, or else the first invalid byte and its position (IN-1).
+// CheckUTF8 returns an error with code Invalid unless text is valid UTF-8. The error identifies the encoding if
+// CheckEncoding recognizes it, and otherwise reports the first invalid byte and its position (IN-1).
 func CheckUTF8(what string, text []byte) error {
 	if utf8.Valid(text) {
 		return nil

@@ -9,7 +9,7 @@ import (
 // an exit code (CMD-4).
 type Code uint8
 
-// Error codes. Internal is the zero value, for a failure that has no code.
+// Error codes. Internal, the zero value, is used for failures that have no more specific code.
 const (
 	Internal    Code = iota
 	Invalid          // an argument, a name or a rule value is not valid
@@ -30,8 +30,9 @@ const (
 	IO               // any other I/O error
 )
 
-// Error is a failure with a code. Text names the value and says what is wrong. Remedy says what to do, or is empty.
-// Neither begins with a capital letter or ends with a period. Err is the cause, or nil.
+// Error is a failure with a [Code]. Text identifies the value at fault and describes the problem, and the optional
+// Remedy explains how to fix it. Neither begins with a capital letter or ends with a period. Err is the underlying
+// cause, or nil.
 type Error struct {
 	Code   Code
 	Text   string
@@ -39,7 +40,7 @@ type Error struct {
 	Err    error
 }
 
-// Error joins text, cause and remedy into one line.
+// Error returns the text, the cause and the remedy as a single line.
 func (e *Error) Error() string {
 	var b strings.Builder
 	b.WriteString(e.Text)

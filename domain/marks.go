@@ -18,8 +18,8 @@ func (e *ParkError) Error() string { return messageOr(e.Err, "parked by its hand
 // Unwrap returns the cause.
 func (e *ParkError) Unwrap() error { return e.Err }
 
-// PointlessError is a ParkError that also reports a definite response: the receiver rejected the request and always
-// will.
+// PointlessError is like a ParkError, but also reports a definite response: the receiver rejected the request and would
+// reject any retry.
 type PointlessError struct{ Err error }
 
 func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
@@ -34,7 +34,7 @@ func (e *PostponeError) Error() string {
 	return fmt.Sprintf("retry after %.0f s", max(1, math.Ceil(e.After.Seconds())))
 }
 
-// RetryAfterError is a PostponeError that also reports that nothing was sent.
+// RetryAfterError is like a PostponeError, but also reports that nothing was sent.
 type RetryAfterError struct {
 	Err   error
 	After time.Duration
@@ -59,7 +59,8 @@ type Marks struct {
 	Pause     time.Duration // the requested delay, even if giving up takes precedence
 }
 
-// MarksOf finds the marks of an error, however they are wrapped or joined. Giving up takes precedence.
+// MarksOf returns the marks found in err, including those in wrapped and joined errors. Giving up takes precedence over
+// postponing.
 func MarksOf(err error) Marks {
 	_, isParked := errors.AsType[*ParkError](err)
 	_, isPointless := errors.AsType[*PointlessError](err)

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Similar returns the name that word is probably a misspelling of, or "" if none is close.
+// Similar returns the name that word is most likely a misspelling of, or "" if none is close.
 func Similar(word string, names []string) string {
 	name, distance := closest(word, names)
 	length := utf8.RuneCountInString(word)

@@ -9,9 +9,9 @@ import (
 	"unicode/utf8"
 )
 
-// Hidden reports whether a character could mislead a reader: control characters except
-// newline and tab, line and paragraph separators, bidirectional controls and Unicode
-// tag characters (PULL-16).
+// Hidden reports whether r is a character that could mislead a reader. These are the control characters other than
+// newline and tab, the line and paragraph separators, the bidirectional controls and the Unicode tag characters
+// (PULL-16).
 func Hidden(r rune) bool {
 	if r < utf8.RuneSelf {
 		isControl := r < ' ' || r == 0x7F
@@ -32,8 +32,8 @@ func Hidden(r rune) bool {
 	return false
 }
 
-// Plain reports whether text contains only visible ASCII characters and spaces. That is true of nearly all texts, so
-// callers use it as a fast path.
+// Plain reports whether text contains only visible ASCII characters and spaces. Nearly all text does, so callers use
+// this check as a fast path.
 func Plain(text string) bool {
 	for i := range len(text) {
 		if text[i] < ' ' || text[i] >= 0x7F {
@@ -104,8 +104,8 @@ func CheckLabel(what, s string) error {
 	return nil
 }
 
-// JSON returns a value as one line of JSON, in which <, > and & are not escaped. It panics if the
-// value cannot be encoded, so use it only for types such as a struct of strings and numbers.
+// JSON encodes value as a single line of JSON, without escaping <, > or &. It panics if the value cannot be encoded, so
+// use it only with simple types, such as a struct of strings and numbers.
 func JSON(value any) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
@@ -116,7 +116,7 @@ func JSON(value any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Shorten truncates a text to 40 bytes plus an ellipsis, for use in an error message.
+// Shorten truncates s to 40 bytes plus an ellipsis, for use in an error message.
 func Shorten(s string) string {
 	const most = 40
 	if len(s) <= most {
@@ -125,7 +125,7 @@ func Shorten(s string) string {
 	return Truncate(s, most) + "…"
 }
 
-// Truncate shortens a text to at most size bytes, on a character boundary.
+// Truncate shortens text to at most size bytes, on a character boundary.
 func Truncate(text string, size int) string {
 	if len(text) <= size {
 		return text

@@ -26,7 +26,7 @@ const (
 	Call
 )
 
-// Caller is the reader of a remedy. The zero value is a Go program.
+// Caller describes who will read a remedy. The zero value represents a Go program.
 type Caller struct {
 	Language Language
 	// These two fields are needed only for Shell. Join quotes words for the shell. CommandLine does the same, and also
@@ -39,8 +39,8 @@ func (c Caller) Choose(inGo, inShell, inCall string) string {
 	return [...]string{Go: inGo, Shell: inShell, Call: inCall}[c.Language]
 }
 
-// Reword adapts the remedy in an error from a store, which does not know its caller and therefore words it for a shell.
-// It modifies err and returns it.
+// Reword adapts the remedy in a store's error to the caller. Stores do not know who called them, so they word their
+// remedies for a shell. Reword modifies err in place and returns it.
 func (c Caller) Reword(err error, inShell, elsewhere string) error {
 	if refusal, ok := errors.AsType[*domain.Error](err); ok && c.Language != Shell && strings.Contains(refusal.Remedy, inShell) {
 		refusal.Remedy = strings.Replace(refusal.Remedy, inShell, elsewhere, 1)
@@ -73,7 +73,7 @@ func (c Caller) Rules(flags ...ruleflags.Flag) string {
 }
 
 // Subscribe formats the call that adds a subscriber to a subscription and sets its rules, if any are given. An empty
-// subscriber becomes a placeholder.
+// subscriber is replaced by a placeholder.
 func (c Caller) Subscribe(name, subscriber string, rules ...ruleflags.Flag) string {
 	subscriber = cmp.Or(subscriber, "WHO")
 	if c.Language == Shell {
@@ -89,7 +89,8 @@ func (c Caller) Subscribe(name, subscriber string, rules ...ruleflags.Flag) stri
 	return fmt.Sprintf("subscribe, giving %q, the subscriber %q%s", name, subscriber, callRules)
 }
 
-// CheckRules is like [inbox.Rules.Check]. If the rules only lack a companion setting, the remedy names it.
+// CheckRules is like [inbox.Rules.Check]. If the only problem is that one setting requires another, the remedy names
+// the missing setting.
 func (c Caller) CheckRules(rules inbox.Rules) error {
 	err := rules.Check()
 	if err == nil {

@@ -11,8 +11,9 @@ import (
 // recipeSentence is the part of the recipe's template that every stored version of it has.
 const recipeSentence = `"\(.payload.job) failed with exit code \(.payload.exit). Log: tundish show \(.id)"`
 
-// WithProgram returns the text that a template rendered for an item, with program at the start of the recipe's command.
-// The text is unchanged if program is empty, or if the template lacks the recipe's sentence (HOOK-7.3).
+// WithProgram replaces "tundish" with program in the command suggested by the jobs recipe. text is the output of
+// template for the item with the given id. It is returned unchanged if program is empty, or if the template does not
+// contain the recipe's sentence (HOOK-7.3).
 func WithProgram(text, template string, id int64, program string) string {
 	if program == "" || !strings.Contains(template, recipeSentence) {
 		return text

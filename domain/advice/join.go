@@ -12,7 +12,7 @@ import (
 // maxRepeatedBytes is the longest expression that a remedy repeats.
 const maxRepeatedBytes = 300
 
-// JoinError rejects a subscribe call that would implicitly change a setting (CMD-2.13). It has code Invalid.
+// JoinError is the error for a subscribe call that would implicitly change a setting (CMD-2.13). It has code Invalid.
 type JoinError struct {
 	Caller           Caller
 	Name, Subscriber string
@@ -22,7 +22,7 @@ type JoinError struct {
 
 func (e *JoinError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap returns the underlying error, which suggests the two calls that may have been intended.
+// Unwrap returns the underlying error, whose remedy suggests the two calls that the user may have intended.
 func (e *JoinError) Unwrap() error {
 	stored, next := e.Join.Unasked()
 	keeping := e.Join.Keeping(e.Caller.Language == Go || e.Recipe != nil)
@@ -32,7 +32,7 @@ func (e *JoinError) Unwrap() error {
 	}
 }
 
-// ForWorker returns the error for a consumer, which cannot specify these settings.
+// ForWorker returns the error reworded for a consumer, which has no way to specify these settings.
 func (e *JoinError) ForWorker() error {
 	leasing := append([]ruleflags.Flag{ruleflags.Queue(e.Join.Next.Queue)}, ruleflags.Leasing()...)
 	return &domain.Error{

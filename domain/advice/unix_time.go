@@ -11,13 +11,14 @@ const secondsPerYear = 365 * 86400
 
 // Duration is a number of seconds specified by a caller.
 type Duration struct {
-	Flag    string // the caller's option, as the command line names it
+	Flag    string // the option's name on the command line
 	Seconds int64
 	// TimeFlag and TimeField name the flag and the message field that accept a time instead of a duration, if any.
 	TimeFlag, TimeField string
 }
 
-// MayBeUnixTime reports whether the duration is so long that [Caller.CheckDuration] depends on the current time.
+// MayBeUnixTime reports whether the duration is long enough that the result of [Caller.CheckDuration] depends on the
+// current time.
 func (d Duration) MayBeUnixTime() bool { return d.Seconds > 30*secondsPerYear }
 
 // CheckDuration rejects a duration that was probably meant as a Unix time (IN-3.2).

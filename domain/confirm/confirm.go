@@ -1,5 +1,6 @@
-// Package confirm decides whether a job or a prompt is still what a user saw when they chose an action for it
-// (WEB-3.9). A front end keeps the [Version] of what it shows, and the transaction that acts calls [Version.Check].
+// Package confirm detects whether a job or a prompt has changed since a user saw it and chose an action for it
+// (WEB-3.9). A front end keeps the [Version] of what it displays, and the transaction that performs the action calls
+// [Version.Check].
 //
 // No guide shows this package, so any release may change it.
 package confirm
@@ -14,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Version identifies the progress of a job or a prompt. It is never empty, and can only be compared for equality.
+// Version identifies how far a job or a prompt has progressed. It is never empty and can be compared only for equality.
 type Version string
 
 // ErrChanged reports that an action was rejected because its target no longer has the version that the user saw.
@@ -53,7 +54,8 @@ func versionOf(parts ...progress) Version {
 	return Version(fmt.Sprintf("%x", hash.Sum(nil)[:8]))
 }
 
-// OfJob returns the version of a job in the subscriptions that an action affects. Their order matters.
+// OfJob returns the version of a job in the subscriptions that an action affects. The result depends on the order of
+// the deliveries.
 func OfJob(deliveries ...jobs.Delivery) Version {
 	parts := make([]progress, len(deliveries))
 	for i, d := range deliveries {
@@ -68,9 +70,9 @@ func OfJob(deliveries ...jobs.Delivery) Version {
 	return versionOf(parts...)
 }
 
-// OfJobToCancel is like [OfJob], for a cancellation, which ends the whole job rather than one attempt. A job that runs
-// again after a failure counts as retrying, because one that retries without a delay is hardly ever between two
-// attempts.
+// OfJobToCancel is like [OfJob], but for a cancellation, which ends the whole job rather than one attempt. A job that
+// is running again after a failure is treated as still retrying, because a job that retries without a delay is almost
+// never seen between attempts.
 func OfJobToCancel(deliveries ...jobs.Delivery) Version {
 	deliveries = slices.Clone(deliveries)
 	for i, d := range deliveries {

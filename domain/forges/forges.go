@@ -1,6 +1,6 @@
-// Package forges has one table row for each kind of Git server, or forge, with its terminology and commands. Hooks and
-// rules read these from here, so that they do not name a specific forge or link in HTTP support. The package also
-// describes the servers that the user has listed.
+// Package forges provides a table of the terminology and commands for each kind of Git server, or forge. Hooks and
+// rules look these up in the table, so they do not need to refer to a specific forge or link in HTTP support. The
+// package also describes the servers that the user has configured.
 //
 // No guide shows this package, so any release may change it.
 package forges
@@ -22,11 +22,11 @@ const (
 	Gitea  Kind = "gitea"
 )
 
-// Forge is the table row for one kind. In its commands, {server} stands for a server's name, {login} for the name with
-// its port, and {address} for its web address.
+// Forge is the table row that describes one kind of forge. In its commands, {server} stands for a server's name,
+// {login} for the name with its port, and {address} for its web address.
 type Forge struct {
 	Kind  Kind
-	Names []string // the values of the kind key that select it, usual one first
+	Names []string // values of the kind key that select it, most common first
 	Title string
 
 	Pull      string // its term for a pull request
@@ -45,41 +45,42 @@ type Forge struct {
 	LoginCommand string
 	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login automatically.
 	LogoutCommand string
-	// InitFlags are the flags with which tundish init subscribes sessions to a server's events.
+	// InitFlags are the flags that make tundish init subscribe sessions to a server's events.
 	InitFlags string
 	// WatchCommand follows the checks of the current branch. It is empty if Tool has no such command.
 	WatchCommand string
-	// MergeCommand merges the pull request of {branch} in the repository {repo}, whose address is {url}. It
-	// is empty if Tool needs the pull request's number, which a sandboxed command could forge.
+	// MergeCommand merges the pull request for {branch} in the repository {repo}, whose address is {url}. It is empty
+	// if Tool requires the pull request's number, because a sandboxed command could falsify that number.
 	MergeCommand string
 
 	Token  TokenSources
 	Logins LoginList
 }
 
-// LoginList describes where init finds the servers that Tool knows, without contacting them.
+// LoginList describes how tundish init finds the servers that Tool has logins for, without contacting them.
 type LoginList struct {
-	Arguments []string // arguments that make Tool print them as JSON, each with a url
-	// Otherwise they are the hosts in its config.yml. That file is in the directory named by FolderVariable, or else in
-	// Folder under the user's configuration directory.
+	Arguments []string // arguments that make Tool print the servers as JSON, each with a url field
+	// If Arguments is empty, the servers are the hosts in the tool's config.yml. That file is in the directory named by
+	// the environment variable FolderVariable, or otherwise in Folder under the user's configuration directory.
 	Folder, FolderVariable string
 }
 
-// TokenSources describes where a forge's token is found, if the configuration names no file (WATCH-3).
+// TokenSources describes where to find a forge's token if the configuration does not specify a token file (WATCH-3).
 type TokenSources struct {
 	Variables []string
-	// ServerVariable names the server to which Variables apply. If it is empty, they apply to any server.
+	// ServerVariable is the environment variable that specifies which server Variables apply to. If it is empty, they
+	// apply to any server.
 	ServerVariable string
 	// Cloud lists the servers that the forge's vendor runs; a leading dot matches all subdomains. These servers use
-	// CloudVariables instead of Variables, and their API host is their name with the prefix "api." added.
+	// CloudVariables instead of Variables, and their API host is the server name prefixed with "api.".
 	Cloud, CloudVariables []string
 
 	// Query makes Tool print the token. OlderQuery is the fallback for versions of Tool that do not support Query, and
 	// may be zero.
 	Query, OlderQuery TokenQuery
-	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has none.
+	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has no such flag.
 	AccountFlag  string
-	PathVariable string // may hold the path of Tool
+	PathVariable string // environment variable that may hold the path to Tool
 }
 
 // TokenQuery is an invocation of a forge's tool. {authority} stands for the host and the port of the API, and {login}
@@ -140,7 +141,7 @@ func (k Kind) Forge() Forge {
 	return all[max(0, slices.IndexFunc(all, func(f Forge) bool { return f.Kind == k }))]
 }
 
-// Named returns the row for a value of the kind key.
+// Named returns the row selected by a value of the kind key in the configuration.
 func Named(name string) (forge Forge, ok bool) {
 	for _, forge := range All() {
 		if slices.Contains(forge.Names, strings.ToLower(name)) {
@@ -150,19 +151,19 @@ func Named(name string) (forge Forge, ok bool) {
 	return forge, false
 }
 
-// Listable returns the rows of the forges whose servers tundish init can list in watch.hosts.
+// Listable returns the rows for the forges whose servers tundish init can add to watch.hosts.
 func Listable() []Forge {
 	return slices.DeleteFunc(All(), func(f Forge) bool { return !strings.Contains(f.InitFlags, "{server}") })
 }
 
-// BareLoginCommand returns LoginCommand without its flags, so that the tool asks for the server.
+// BareLoginCommand returns LoginCommand without its flags, so that the tool prompts for the server.
 func (f Forge) BareLoginCommand() string {
 	command, _, _ := strings.Cut(f.LoginCommand, " --")
 	return command
 }
 
-// BeforeNewLogin returns the text that must precede the advice to log in again, or "". A tool that keeps the old login
-// alongside the new one would keep returning the old token.
+// BeforeNewLogin returns the instruction that must precede any advice to log in again, or "" if none is needed. Some
+// tools keep the old login alongside the new one, and would go on returning the old token unless it is removed.
 func (f Forge) BeforeNewLogin() string {
 	if f.LogoutCommand == "" {
 		return ""
@@ -170,7 +171,7 @@ func (f Forge) BeforeNewLogin() string {
 	return "remove the old login with " + f.LogoutCommand + ", and "
 }
 
-// UsualVariable returns the variable in which most users keep their token.
+// UsualVariable returns the environment variable in which most users keep their token.
 func (f Forge) UsualVariable() string {
 	return slices.Concat(f.Token.CloudVariables, f.Token.Variables)[0]
 }
@@ -181,7 +182,7 @@ func (f Forge) Number(number int) string { return f.PullSign + strconv.Itoa(numb
 // PullName returns a phrase such as "pull request #7".
 func (f Forge) PullName(number int) string { return f.Pull + " " + f.Number(number) }
 
-// CapitalPullName is like PullName, for the beginning of a sentence.
+// CapitalPullName is like PullName, but capitalized for the start of a sentence.
 func (f Forge) CapitalPullName(number int) string {
 	return strings.ToUpper(f.Pull[:1]) + f.PullName(number)[1:]
 }

@@ -19,8 +19,8 @@ type saidError struct {
 func (e saidError) Error() string { return e.err.Error() }
 func (e saidError) Unwrap() error { return e.err }
 
-// WithWords attaches a message from a server or tool to an error. Only [TextForPerson] shows that message. People paste
-// it into reports, so any word long enough to be a token is redacted (WATCH-5.9).
+// WithWords attaches a message from a server or tool to an error. Only [TextForPerson] shows that message. Because
+// users paste it into bug reports, any word long enough to be a token is redacted (WATCH-5.9).
 func WithWords(err error, speaker, words string) error {
 	const maxBytes = 400
 	words = regexp.MustCompile(`[\w-]{26,}`).ReplaceAllString(strings.Join(strings.Fields(words), " "), "***")

@@ -13,17 +13,17 @@ import (
 // PublicGitHub is the only server that is watched without being listed.
 const PublicGitHub = "github.com"
 
-// Entry is a server's entry in watch.hosts. The zero value is a GitHub server with the usual API.
+// Entry is a server's entry in watch.hosts. The zero value describes a GitHub server with the default API address.
 type Entry struct {
 	Kind      Kind   `json:"kind,omitempty"`
 	API       string `json:"api,omitempty"`
 	TokenFile string `json:"token_file,omitempty"`
 }
 
-// Servers is the watch.hosts setting. Its keys are names in lower case.
+// Servers is the watch.hosts setting. Its keys are lowercase server names.
 type Servers map[string]Entry
 
-// Watches reports whether the poller reads a server (WATCH-3).
+// Watches reports whether the poller polls the named server (WATCH-3).
 func (listed Servers) Watches(name string) bool {
 	_, isListed := listed[name]
 	return isListed || name == PublicGitHub
@@ -32,7 +32,7 @@ func (listed Servers) Watches(name string) bool {
 // Names returns the names of the servers, sorted.
 func (listed Servers) Names() []string { return slices.Sorted(maps.Keys(listed)) }
 
-// Entry returns the entry for a server of the forge whose API is under the given address.
+// Entry returns the entry for a server of this kind whose API is located under the given address.
 func (f Forge) Entry(name, address string) Entry {
 	address = strings.TrimSuffix(strings.TrimRight(address, "/"), f.APIPath)
 	if strings.EqualFold(address, "https://"+name) {
@@ -41,8 +41,8 @@ func (f Forge) Entry(name, address string) Entry {
 	return Entry{Kind: f.Kind, API: address + f.APIPath}
 }
 
-// ParseServer parses the name of a server of the forge, which may have a scheme and a port, or the address of its API.
-// It rejects any other path, which is usually a repository path.
+// ParseServer parses either a server name, with an optional scheme and port, or the address of the server's API. It
+// rejects an address with any other path, since that is usually the path of a repository.
 func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 	scheme, rest, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -56,8 +56,8 @@ func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 	return name, f.Entry(name, scheme+"://"+strings.ToLower(authority)+"/"+path), ok
 }
 
-// Approval returns the form in which the user's approval of the servers is stored (WATCH-3.7). An entry with only an
-// API has that as its value, as in the approvals stored by 0.3.0.
+// Approval returns the servers in the form used to store the user's approval of them (WATCH-3.7). If an entry sets only
+// API, its value is just that address, which matches the approvals stored by release 0.3.0.
 func (listed Servers) Approval() map[string]string {
 	approval := map[string]string{}
 	for name, entry := range listed {
@@ -119,7 +119,8 @@ func (s Server) Repository(path string) string {
 	return path
 }
 
-// CanHave reports whether a path has the form of a repository on the server, as opposed to one of its web pages.
+// CanHave reports whether a path looks like that of a repository on the server, rather than one of the server's web
+// pages.
 func (s Server) CanHave(path string) bool {
 	parts := strings.Split(s.Repository(path), "/")
 	isInSubgroup := s.HasSubgroups && len(parts) > 2 && !slices.Contains(parts, "-") // the pages are below that
@@ -134,7 +135,8 @@ func (s Server) CommitPage(repo, commit string) string {
 	return s.RepoPage(repo) + s.CommitPath + commit
 }
 
-// PullPage returns the address of a pull request's page. It returns link if that points to this server.
+// PullPage returns the address of a pull request's page. If link already points to this server, it is returned
+// unchanged.
 func (s Server) PullPage(repo string, number int, link string) string {
 	if strings.HasPrefix(link, s.Address()+"/") || strings.HasPrefix(link, "https://"+s.Name+"/") {
 		return link
@@ -142,19 +144,19 @@ func (s Server) PullPage(repo string, number int, link string) string {
 	return s.RepoPage(repo) + s.PullPath + strconv.Itoa(number)
 }
 
-// Fill replaces the placeholders in a command of the server's row.
+// Fill replaces the placeholders in one of the commands from the server's [Forge].
 func (s Server) Fill(command string) string { return s.FillFor("", command) }
 
-// FillFor is like Fill, but uses the given login, which is one of [Server.LoginNames]. If login is empty, the name
-// includes the server's port, because the tool has no other way to find it.
+// FillFor is like Fill, but uses the given login, which is one of [Server.LoginNames]. If login is empty, the server's
+// name is used with its port, because the tool has no other way to find the port.
 func (s Server) FillFor(login, command string) string {
 	return strings.NewReplacer(
 		"{server}", s.Name, "{address}", s.Address(), "{authority}", authorityOf(s.API), "{login}", cmp.Or(login, authorityOf(s.Address())),
 	).Replace(command)
 }
 
-// LoginNames returns the names under which the forge's tool may have the server's login. With a port, that depends on
-// what the user typed.
+// LoginNames returns the names under which the forge's tool may have stored the server's login. If the server's address
+// includes a port, the name depends on what the user typed when logging in.
 func (s Server) LoginNames() []string {
 	hasChoice := strings.Contains(strings.Join(s.Token.Query.Arguments, " "), "{login}")
 	if withPort := authorityOf(s.Address()); hasChoice && withPort != s.Name {
@@ -163,7 +165,7 @@ func (s Server) LoginNames() []string {
 	return []string{s.Name}
 }
 
-// TokenVariables returns the variables whose token may be sent to the server. getenv reads the environment.
+// TokenVariables returns the environment variables whose tokens may be sent to the server. getenv looks up a variable.
 func (s Server) TokenVariables(getenv func(string) string) []string {
 	if s.isCloud() {
 		return s.Token.CloudVariables
@@ -177,17 +179,17 @@ func (s Server) TokenVariables(getenv func(string) string) []string {
 	return nil
 }
 
-// IsValidServerName reports whether name has 1 to 253 bytes, consists of letters from a to z in either case, digits,
-// dots, hyphens and underscores, and does not begin with a hyphen. A valid name therefore has no scheme, port or path,
-// and needs no quotes in a command or a configuration.
+// IsValidServerName reports whether name is 1 to 253 bytes long, contains only ASCII letters, digits, dots, hyphens and
+// underscores, and does not begin with a hyphen. A valid name therefore has no scheme, port or path, and needs no
+// quotes in a command or a configuration.
 func IsValidServerName(name string) bool {
 	const maxBytes = 253
 	hasOnlyUsualCharacters := strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789.-_") == ""
 	return name != "" && len(name) <= maxBytes && name[0] != '-' && hasOnlyUsualCharacters
 }
 
-// HowToWatch explains how to make tundish watch a server that is not listed. Its kind is not known, because no server
-// is probed. program is the prefix for suggested commands.
+// HowToWatch explains how to make tundish watch a server that is not listed. The advice covers each kind of forge,
+// because tundish never probes a server to find out its kind. program is the prefix for suggested commands.
 func HowToWatch(program, name string) string {
 	if !IsValidServerName(name) { // it comes from a git remote
 		name = "HOST"

@@ -12,7 +12,7 @@ type AckDecision struct {
 	Record      *Ack // to be stored; nil if the owner already acked the item
 	WasParked   bool
 	NeverPulled bool // the item has no lease, and is beyond the subscriber's position
-	NoteLost    bool // the owner acked again with a different note, which is not stored
+	NoteLost    bool // the owner's repeated ack has a different note, which is not stored
 }
 
 // DecideAck decides whether a subscriber may ack an item (ACK-1). It accepts the first ack and any repeat by the same

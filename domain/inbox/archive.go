@@ -1,7 +1,7 @@
 package inbox
 
-// Shown is a record, called a shown mark, that an item was delivered to a subscriber but has not been acked yet. Only
-// subscriptions with the settings [All] and [OnAck] store such marks (OBJ-3).
+// Shown records that an item was delivered to a subscriber but has not been acked yet. Such a record is called a shown
+// mark, and only subscriptions that use both [All] and [OnAck] store them (OBJ-3).
 type Shown struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"`

@@ -2,8 +2,8 @@ package inbox
 
 import "slices"
 
-// NewSubscription returns a subscription in its initial state, after it is created or moved to another queue. newest is
-// the newest id in its queue (SUB-3, SUB-4).
+// NewSubscription returns the initial state of a subscription that was just created or moved to another queue. newest
+// is the id of the newest item in its queue (SUB-3, SUB-4).
 func NewSubscription(name string, rules Rules, newest int64) Subscription {
 	return Subscription{Name: name, Rules: rules, Scan: startPosition(rules, newest)}
 }
@@ -26,7 +26,7 @@ func startPosition(rules Rules, newest int64) int64 {
 	return 0
 }
 
-// Replacement is a subscription with its bindings after its rules have changed.
+// Replacement holds a subscription and its bindings after a change of rules.
 type Replacement struct {
 	Subscription Subscription
 	Bindings     []Binding

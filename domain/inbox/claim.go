@@ -8,7 +8,7 @@ import (
 )
 
 // ClaimedError indicates that another subscriber has acked the item or holds an active lease on it, so an ack, nack or
-// extend is rejected (ACK-1, ACK-3). Its code is domain.Claimed.
+// lease extension is rejected (ACK-1, ACK-3). Its code is domain.Claimed.
 type ClaimedError struct {
 	Item  int64
 	Owner string
@@ -40,14 +40,14 @@ type ClaimFacts struct {
 	Ack   *Ack   // nil if nobody has acked
 	Lease *Lease // nil if there is none
 	// Attempt is the number of the attempt in which the caller received the item. A nack or an extension is rejected if
-	// the lease belongs to another attempt, which distinguishes workers that share a subscriber name. 0 accepts any
-	// attempt (RPC-8).
+	// the lease belongs to a different attempt. This check distinguishes workers that share a subscriber name. A value
+	// of 0 matches any attempt (RPC-8).
 	Attempt int64
 }
 
-// DecideNack returns the lease that remains when the subscriber releases an item. It has no owner and expires
-// immediately or after a delay in seconds. The attempt still counts. After the last attempt, the item is parked
-// immediately, without the delay (ACK-3).
+// DecideNack returns the lease that remains when the subscriber releases an item. That lease has no owner and expires
+// after delay seconds, or immediately if there is no delay. The attempt still counts toward the limit, and if it was
+// the last one, the item is parked at once regardless of the delay (ACK-3).
 func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
 	l, err := f.ownLease("nack", now)
 	if err != nil {

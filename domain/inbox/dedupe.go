@@ -7,13 +7,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// DedupeTTL is how long, in seconds, a publisher's own id is remembered (PUB-3).
+// DedupeTTL is how long, in seconds, a publisher-supplied dedupe id is remembered (PUB-3).
 const DedupeTTL = 24 * 3600
 
-// DedupeLead is the number of seconds before a scheduled message's due time at which the final [DedupeTTL] period of
-// its id begins. As a result, the id is free during the last minute before the message is due. Without this, a job that
-// is published once a week with a delay of one week would be a duplicate of the previous one whenever its script starts
-// a little early (TIME-5.2).
+// DedupeLead determines when the final [DedupeTTL] period of a scheduled message's dedupe id begins: this many seconds
+// before the message is due. The id therefore becomes available again one minute before the message is due. Without
+// that margin, a job published once a week with a one-week delay would be treated as a duplicate of the previous one
+// whenever its script started a little early (TIME-5.2).
 const DedupeLead = DedupeTTL + 60
 
 // Holds reports whether the record is still in effect at now, so that a publish with the same id is a duplicate. A
@@ -32,10 +32,10 @@ func (d Dedupe) HoldsFor(s Scheduled, now int64) bool {
 	return d.isOf(s) && now-d.ExtendedFor(s).At < DedupeTTL
 }
 
-// ExtendedFor returns the record with an At that keeps it in effect while its scheduled message s is waiting, and no
-// longer. For any other message, it returns the record unchanged.
+// ExtendedFor returns the record with At adjusted so that it stays in effect only for as long as its scheduled message
+// s is waiting. If s is any other message, the record is returned unchanged.
 //
-// A record is stored in this form only once its first day is over. Until then it keeps its publish time, so that it
+// A record is stored in this form only after its first day is over. Until then it keeps its publish time, so that it
 // lasts the full day even if the message is released or canceled sooner (TIME-5.1).
 func (d Dedupe) ExtendedFor(s Scheduled) Dedupe {
 	if d.isOf(s) {
@@ -53,9 +53,10 @@ func (d Dedupe) isOf(s Scheduled) bool {
 // CheckDedupe returns an error if id is not a valid --dedupe id.
 func CheckDedupe(id string) error { return domain.CheckLabel("dedupe id", id) }
 
-// BatchDedupe returns the dedupe id that is recorded for a batch of size messages that share one publisher-supplied id.
-// The record names only the first item, so it must match neither a single message nor a batch of a different size
-// (RPC-7.3). The digest keeps the result short enough for a dedupe id.
+// BatchDedupe returns the dedupe id to record for a batch of messages that share one publisher-supplied id. size is the
+// number of messages in the batch. The record refers only to the first item, so its id must not match that of a single
+// message or of a batch of a different size (RPC-7.3). The supplied id is hashed to keep the result within the length
+// limit for dedupe ids.
 func BatchDedupe(id string, size int) string {
 	return fmt.Sprintf("batch:%d:%x", size, sha256.Sum256([]byte(id)))
 }

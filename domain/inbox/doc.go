@@ -1,8 +1,8 @@
 // Package inbox implements the rules of the inbox: which subscriber receives which item and when, what an ack or a
 // lease does, what retention removes, and what a pull prints.
 //
-// All functions are pure: none reads a clock, a file or a database. The current time and new ids
-// are arguments, and times are whole Unix seconds. The examples use the rules without any store.
+// All functions are pure: none reads a clock, a file or a database. The current time and new ids are arguments, and
+// times are whole Unix seconds. The examples show the rules in use without a store.
 //
 // These comments refer to subscription settings by their command-line names. For example, "under share one" means that
 // Rules.Share is [One], and "under select latest" means that Rules.Select is [Latest].
@@ -11,8 +11,8 @@
 //
 // An [Item] is a message in a queue, and a [Scheduled] message is one that will become an item. A [Subscription] reads
 // one queue according to its [Rules], and a [Binding] connects a subscriber to it. An [Ack] records who handled an
-// item, and a [Lease] records who is working on it. A [Dedupe] record recognizes a repeated publish, and a [State]
-// holds what a publisher remembers between runs. A store implementation needs little more than these types.
+// item, and a [Lease] records who is working on it. A [Dedupe] record is used to detect a repeated publish, and a
+// [State] holds what a publisher remembers between runs. A store implementation needs little more than these types.
 //
 // # Queue rules
 //
@@ -27,8 +27,8 @@
 //
 // # Other names
 //
-// The other names exist for tundish's own programs. A release may change those that no example shows, and a
-// service has no use for them:
+// The remaining names exist for tundish's own programs, and a service does not need them. Any release may change those
+// that do not appear in an example. They fall into three groups:
 //
 //   - For mail between agents: Message, Mailbox, ConversationKey, Question and Ring.
 //   - For sessions and their wake-ups: SessionName, FolderStems, Reservation, Route and NextWake.
@@ -37,5 +37,5 @@
 // # Rule codes
 //
 // A code such as PULL-9 in a comment names a group of rules in the repository's docs/rules.md. The rules specify the
-// behavior in detail, and each has a test. You need not read them to use the package.
+// behavior in detail, and each has a test. You do not need to read them to use the package.
 package inbox

@@ -8,8 +8,8 @@ import (
 // DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by due time, then by the
 // number of the last pull that delivered items, then by name (PULL-10).
 //
-// If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is assumed. Its binding is
-// then due only once the stored due time has been reached.
+// If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is assumed. Its binding
+// then becomes due only when the stored due time is reached.
 func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 	due := make([]BoundSubscription, 0, len(bound))
 	for _, b := range bound {

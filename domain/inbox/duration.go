@@ -9,11 +9,12 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// MaxDuration is the maximum duration in a setting or in the configuration, in seconds: 36,500 days (OBJ-6).
+// MaxDuration is the longest duration, in seconds, that a setting or the configuration may specify. It equals 36,500
+// days (OBJ-6).
 const MaxDuration = 36500 * 86400
 
-// ParseDuration parses a positive integer followed by one of the units s, m, h or d, or by no unit for seconds. It
-// returns seconds (OBJ-6).
+// ParseDuration parses a positive integer followed by an optional unit (s, m, h or d) and returns the duration in
+// seconds. A number without a unit is interpreted as seconds (OBJ-6).
 func ParseDuration(text string) (int64, error) {
 	const remedy = "use a positive integer with s, m, h or d, such as 90s or 7d, up to 36500d"
 	digits, factor := text, int64(1)

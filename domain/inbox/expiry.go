@@ -22,8 +22,8 @@ func CheckExpiry(expiresAt, release, now int64) error {
 }
 
 // Unleased returns the expired items that retention may remove at now. It excludes any item on which a subscriber still
-// holds an active lease, because that subscriber can still ack it (TIME-8). items lists the ids of expired items in
-// ascending order, and leases are the leases on them.
+// holds an active lease, because that subscriber can still ack it (TIME-8). items lists the ids of the expired items in
+// ascending order, and leases holds the leases on those items.
 func Unleased(items []int64, leases []Lease, now int64) []int64 {
 	held := make(map[int64]bool, len(leases))
 	for _, l := range leases {

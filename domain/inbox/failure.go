@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Failure records why one attempt to process an item did not succeed (ACK-4). The failures of an item in a subscription
-// are its [History], which is deleted with the item or the subscription.
+// Failure records why one attempt to process an item did not succeed (ACK-4). An item's failures in a subscription make
+// up its [History], which is deleted with the item or the subscription.
 //
 // A history is divided into rounds. A round ends when the job starts over, for example when a dead letter is unparked.
 type Failure struct {
@@ -21,7 +21,7 @@ type Failure struct {
 	Kind  FailureKind `json:"-"`
 	Owner string      `json:"-"` // the subscriber that held the lease; empty if unknown
 
-	// The store sets these fields: see [AppendFailure].
+	// The store sets these fields; see [AppendFailure].
 	Number     int64 `json:"-"` // position in the history, starting at 1
 	Round      int64 `json:"-"` // starts at 1; only rounds with a failure are counted
 	RoundEnded bool  `json:"-"` // the job has since started over
@@ -37,7 +37,7 @@ const (
 	LeaseLost       FailureKind = "lost"      // the lease expired without a result
 )
 
-// Word returns the kind as it is displayed to users.
+// Word returns the label that users see for the kind.
 func (k FailureKind) Word() string {
 	switch k {
 	case FailedWithError:
@@ -51,7 +51,7 @@ func (k FailureKind) Word() string {
 // LostLeaseText is the Error of a [LeaseLost] failure.
 const LostLeaseText = "the lease ended without a result"
 
-// NoReasonText is the last error of a dead job whose last attempt was nacked without a reason.
+// NoReasonText is reported as a dead job's last error if its final attempt was nacked without a reason.
 const NoReasonText = "it was given back without a reason"
 
 // RecentFailures is the number of recent failures that a history keeps.
@@ -59,8 +59,8 @@ const RecentFailures = 4
 
 const maxFailureBytes = 1024
 
-// Failure returns the record of why the lease's attempt failed. The reason is sanitized, has its passwords masked, and
-// is truncated to 1 KiB. It is never rejected, because a nack must succeed regardless of its error text.
+// Failure returns a record of why the lease's attempt failed. It sanitizes reason, masks any passwords in it and
+// truncates it to 1 KiB. No reason is ever rejected, because a nack must succeed regardless of its error text.
 func (l Lease) Failure(reason string, now int64) Failure {
 	const cut = "…"
 	reason = strings.TrimSpace(Strip(strings.ToValidUTF8(reason, "\uFFFD")))
@@ -78,9 +78,9 @@ func (l Lease) Failure(reason string, now int64) Failure {
 // subscription, sorted by number, and is not modified. The PostgreSQL function tundish_add_failure duplicates this rule
 // (ACK-4.3).
 //
-// f is assigned the next number and the current round. The result keeps the first failure, the first one of the current
-// round, and the last [RecentFailures]. Consecutive postponements share one record, which has the time of the first of
-// them.
+// f is assigned the next number and the current round. The result keeps the very first failure, the first failure of
+// the current round, and the last [RecentFailures] failures. Consecutive postponements are merged into one record,
+// which keeps the time of the earliest.
 func AppendFailure(history []Failure, f Failure) []Failure {
 	f.Number, f.Round, f.RoundEnded = 1, 1, false
 	if len(history) == 0 {
@@ -111,13 +111,13 @@ func AppendFailure(history []Failure, f Failure) []Failure {
 // IsLost reports whether the lease has expired at now without its owner acking or releasing the item.
 func (l Lease) IsLost(now int64) bool { return l.Owner != "" && !l.Parked && !l.Live(now) }
 
-// MayHaveFailed reports whether the item may have been released before, so that its current round may have a [Failure].
+// MayHaveFailed reports whether the item may have been released before, in which case its current round may contain a
+// [Failure].
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
-// Continues reports whether the stored lease l is still the lease that a worker was granted,
-// possibly renewed. held is the worker's copy of that lease. Workers can share a name, so the
-// attempt numbers must be equal too. An unpark restarts those numbers, so l must also have begun
-// before held ends (LIB-3).
+// Continues reports whether the stored lease l is still the one that a worker was granted, possibly after renewals.
+// held is the worker's copy of that lease. Because workers can share a name, the attempt numbers must match as well as
+// the owner. Unparking resets those numbers, so l must also have been granted before held expires (LIB-3).
 func (l Lease) Continues(held Lease) bool {
 	return l.Owner == held.Owner && l.Attempts == held.Attempts && l.Granted < held.Until
 }

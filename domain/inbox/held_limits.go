@@ -5,9 +5,9 @@ import "slices"
 // LimitsPrefix is the name prefix of the state that stores a queue's [HeldLimits]. The queue's name follows it.
 const LimitsPrefix = "retention/"
 
-// HeldLimit is a remembered limit: a retention limit that keeps more items than the default. It is stored in the
-// database, so that publishers with a different configuration respect it too. Owner identifies the configuration that
-// set the limit (RET-5).
+// HeldLimit is a retention limit that keeps more items than the default. It is stored in the database so that
+// publishers with a different configuration respect it too, which is why these comments call it a remembered limit.
+// Owner identifies the configuration that set it (RET-5).
 type HeldLimit struct {
 	Owner    string `json:"owner"`
 	MaxItems int64  `json:"max_items"` // 0 means no limit
@@ -24,7 +24,7 @@ const maxEqualLimits = 16
 // Retention returns the limit without its owner.
 func (l HeldLimit) Retention() Retention { return Retention{MaxItems: l.MaxItems, MaxAge: l.MaxAge} }
 
-// KeepsMore reports whether the limits can keep an item that the default removes.
+// KeepsMore reports whether r can keep an item that the default limits would remove.
 func (r Retention) KeepsMore() bool {
 	return r.MaxItems == 0 || r.MaxItems > DefaultRetention().MaxItems
 }
@@ -54,9 +54,9 @@ func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	return append(h, limit)
 }
 
-// Over returns the remembered limits that take precedence over own, the publisher's configured limits. Normally it
-// returns all of h. It returns none if own.MaxItems is below the default, because the user chose such a limit
-// deliberately, so it applies as written.
+// Over returns the remembered limits that take precedence over own, the publisher's configured limits. This is normally
+// all of h. If own.MaxItems is below the default, the result is empty, because such a limit is a deliberate choice and
+// applies as written.
 func (h HeldLimits) Over(own Retention) HeldLimits {
 	if own.MaxItems < DefaultRetention().MaxItems {
 		return nil

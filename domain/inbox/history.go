@@ -10,7 +10,7 @@ import (
 // History holds the failures of one item, sorted by subscription and then from oldest to newest (ACK-4).
 type History []Failure
 
-// In returns the failures in one subscription.
+// In returns the failures that occurred in the given subscription.
 func (h History) In(subscription string) History {
 	return slices.DeleteFunc(slices.Clone(h), func(f Failure) bool { return f.Subscription != subscription })
 }
@@ -21,14 +21,14 @@ func (h History) CurrentRound() History {
 }
 
 // OfAttempt returns the failure that ended the lease's attempt. A postponement never ends an attempt, because it does
-// not use one.
+// not count as one.
 func (h History) OfAttempt(l Lease) (_ Failure, found bool) {
 	return h.latest(l, func(f Failure) bool { return f.Attempt == l.Attempts && f.Kind != Postponed })
 }
 
-// LastError returns the last error of the lease's job in its current round. For a dead job, this is the error that
-// caused it to be parked, never the error of an earlier attempt, unless the job was parked before lost leases were
-// recorded (ACK-4.6).
+// LastError returns the most recent error in the current round of the lease's job. For a dead job, this is the error
+// that caused it to be parked. An earlier attempt's error is returned only for a job that was parked before tundish
+// began recording lost leases (ACK-4.6).
 func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
 	if cause, isRecorded := h.OfAttempt(l); isDead && isRecorded {
 		cause.Error = cmp.Or(cause.Error, NoReasonText)
@@ -53,8 +53,9 @@ func (h History) latest(l Lease, matches func(Failure) bool) (_ Failure, found b
 	return Failure{}, false
 }
 
-// UnrecordedLoss returns the failure to add if the lease is lost at now and the history does not record that yet. An
-// attempt is recorded only once, so the error of a handler whose program died takes precedence (ACK-4.5).
+// UnrecordedLoss returns the failure to add if the lease is lost at now and the history has no record of the loss yet.
+// Each attempt is recorded only once, so if a handler reported an error before its program died, that error takes
+// precedence (ACK-4.5).
 func (h History) UnrecordedLoss(l Lease, now int64) (_ Failure, found bool) {
 	if _, isRecorded := h.OfAttempt(l); isRecorded || !l.IsLost(now) {
 		return Failure{}, false
@@ -64,8 +65,8 @@ func (h History) UnrecordedLoss(l Lease, now int64) (_ Failure, found bool) {
 	return loss, true
 }
 
-// WithLoss returns the history as it will be once the loss of the lease is stored, if there is one. A lease expires
-// without any write, so readers must not wait for the loss to be stored.
+// WithLoss returns the history including the loss of the lease, if it is lost, even if the loss has not been stored
+// yet. Nothing is written when a lease expires, so readers cannot rely on the stored history alone.
 func (h History) WithLoss(l Lease, now int64) History {
 	loss, found := h.UnrecordedLoss(l, now)
 	if !found {
@@ -102,5 +103,5 @@ func (h History) Entries() []HistoryEntry {
 	return entries
 }
 
-// MarshalJSON returns an array of [HistoryEntry].
+// MarshalJSON encodes the history as an array of [HistoryEntry] values.
 func (h History) MarshalJSON() ([]byte, error) { return []byte(domain.JSON(h.Entries())), nil }

@@ -32,8 +32,8 @@ func (l Lease) Live(now int64) bool {
 // lease is live but has no owner (ACK-3).
 func (l Lease) Held(now int64) bool { return l.Owner != "" && l.Live(now) }
 
-// HeldBy returns the items with ids up to through that a subscriber has leased at now. leases must be sorted by item
-// (ACK-3).
+// HeldBy returns the items that subscriber holds a lease on at now, up to and including the id through. leases must be
+// sorted by item (ACK-3).
 func HeldBy(leases []Lease, subscriber string, through, now int64) []int64 {
 	var items []int64
 	for _, l := range leases {
@@ -53,9 +53,9 @@ func Grant(rules Rules, subscription, owner string, item, attempts, now int64) L
 	}
 }
 
-// Due reports whether a binding with the due time nextAt and the interval every is due at now (PULL-10). A due time
-// more than the interval plus one minute in the future was stored with an incorrect clock, so the binding also counts
-// as due in that case (STO-7).
+// Due reports whether a binding is due at now, given its due time nextAt and its interval every (PULL-10). The binding
+// also counts as due if nextAt is further in the future than the interval plus one minute, because such a time must
+// have been stored while the clock was wrong (STO-7).
 func Due(nextAt, every, now int64) bool {
 	return nextAt <= now || nextAt > now+every+clockSlack
 }

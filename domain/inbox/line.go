@@ -8,12 +8,12 @@ package inbox
 //
 // The triggers of both SQL stores repeat [NextInLine], and PostgreSQL's tundish_take_turn repeats [LineGate].
 
-// NoEnd is the Until of a waiting job: the last second of the year 9999. The value is stored in databases, so it must
-// not change.
+// NoEnd is the Until value in the lease of a job that is waiting for its key: the last second of the year 9999. The
+// value is stored in databases, so it must not change.
 const NoEnd = 253402300799
 
-// LineStep is the approximate maximum number of jobs that one transaction adds to or removes from lines, so that it
-// holds the write lock only briefly.
+// LineStep is roughly the maximum number of jobs that one transaction adds to or removes from lines (see
+// [FirstInLine]). The limit ensures that the transaction holds the write lock only briefly.
 const LineStep = 1000
 
 // WaitingLease returns the lease of a job whose key is held by another job. It never expires, so no pull delivers the
@@ -22,8 +22,8 @@ func WaitingLease(subscription string, item int64) Lease {
 	return Lease{Subscription: subscription, Item: item, Until: NoEnd}
 }
 
-// FreedLease returns the lease of a job that is no longer waiting and has been due since the given Unix time. The lease
-// expires before it is granted, which distinguishes it from a retry's lease.
+// FreedLease returns the lease of a job that is no longer waiting and has been due since the given Unix time. Its Until
+// is earlier than its Granted, which distinguishes it from the lease of a retry.
 func FreedLease(subscription string, item, since int64) Lease {
 	since = max(since, 1)
 	return Lease{Subscription: subscription, Item: item, Granted: since, Until: since - 1}
@@ -43,8 +43,10 @@ func NotWaiting() *LeaseExpiry {
 	return &LeaseExpiry{UntilAtMost: NoEnd - 1, GrantedAfter: NoEnd}
 }
 
-// FirstInLine returns the job that the other jobs in a line are waiting for: its lowest holder, or else its lowest job.
-// The line must be sorted and non-empty.
+// FirstInLine returns the lease of the job that the rest of a line is waiting for. This is the first job that is not
+// itself waiting, or simply the first job if all of them are. line must be sorted and non-empty.
+//
+// A line consists of the jobs with the same key that a subscription has reached but not finished.
 func FirstInLine(line []Lease) Lease {
 	for _, l := range line {
 		if !IsWaiting(l) {
@@ -54,9 +56,9 @@ func FirstInLine(line []Lease) Lease {
 	return line[0]
 }
 
-// NextInLine returns the new lease of the job that is freed when another leaves its line. rest is the remaining line,
-// in ascending order. The job counts as due since its predecessor began, so busy keys take turns and no store needs a
-// clock.
+// NextInLine returns the new lease of the job that can proceed when another job leaves their line. left is the lease of
+// the job that left, and rest is the remainder of the line, in ascending order. The freed job is treated as having been
+// due since its predecessor started, which lets busy keys take turns and means that stores need no clock.
 func NextInLine(left Lease, rest []Lease) (freed Lease, ok bool) {
 	if len(rest) == 0 || !IsWaiting(FirstInLine(rest)) {
 		return freed, false
@@ -71,10 +73,11 @@ type KeyedItem struct {
 	Holder int64   // the [FirstInLine] job in the key's line; 0 if the key has no line
 }
 
-// LineGate decides which of the jobs that one transaction reaches must wait. The zero value is ready to use.
+// LineGate decides which of the jobs reached by one transaction must wait for their keys. The zero value is ready to
+// use.
 type LineGate struct{ seen map[string]bool }
 
-// MustWait reports whether a job's key is held by a stored job, or by one from an earlier call. Pass the jobs in
+// MustWait reports whether a job's key is held by a stored job, or by a job passed to an earlier call. Pass the jobs in
 // ascending order, omitting those that the subscription skips.
 func (g *LineGate) MustWait(job KeyedItem) bool {
 	if job.Key == nil {
@@ -90,9 +93,9 @@ func (g *LineGate) MustWait(job KeyedItem) bool {
 	return false
 }
 
-// JoinLines returns the leases that change when jobs join their lines because order by key is turned on. The jobs must
-// be in ascending order, and leases maps each item to its lease. Only jobs that have not started can be made to wait
-// (KEY-3.1).
+// JoinLines returns the leases that change when order by key is turned on and existing jobs are placed in lines. jobs
+// must be in ascending order, and leases maps each item to its lease. Only jobs that have not started can be made to
+// wait (KEY-3.1).
 func JoinLines(jobs []KeyedItem, leases map[int64]Lease) (changed []Lease) {
 	var gate LineGate
 	for _, job := range jobs {

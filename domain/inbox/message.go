@@ -30,8 +30,8 @@ const maxMessagePayload = 6*MaxMessageBytes + 1<<10
 // the answer as mail after this time (MSG-5).
 const maxWithholdSeconds = 30
 
-// Mailbox returns the name of an agent's mailbox, which is a queue and a subscription
-// (MSG-1). If the agent cannot have one, the error has code domain.Invalid.
+// Mailbox returns the name of an agent's mailbox, which names both a queue and a subscription (MSG-1). If the agent
+// cannot have one, the error has code domain.Invalid.
 func Mailbox(name string) (string, error) {
 	if err := CheckSubscriber(name); err != nil {
 		return "", err
@@ -72,9 +72,9 @@ func (b BoundSubscription) Answered(acks []Ack) (messages []int64) {
 	return messages
 }
 
-// ByMessage reports whether b is an agent's own mailbox that exists only because a message was sent to that name, which
-// may be a typo. Such a mailbox uses [StartNew]. A mailbox that was opened explicitly, for example by tundish init,
-// uses [StartAll] (MSG-6).
+// ByMessage reports whether b is an agent's own mailbox and exists only because someone sent a message to that name,
+// possibly by mistyping another. Such a mailbox uses [StartNew]. A mailbox that was opened explicitly, for example by
+// tundish init, uses [StartAll] (MSG-6).
 func (b BoundSubscription) ByMessage() bool {
 	return b.OwnMailbox() && b.Subscription.Rules.Start == StartNew
 }
@@ -84,14 +84,16 @@ type Message struct {
 	From string // the sender, who receives the answer
 	Text string
 	Re   int64 // id of the message that this one answers; 0 for none
-	// Until is set in a question that a command is waiting on. It is the Unix time at which the command stops waiting.
+	// Until is set only if the message is a question and a command is waiting for the answer. It is the Unix time at
+	// which that command stops waiting.
 	Until int64
-	// Held is nonzero in an answer that a waiting command is meant to receive; pulls do not deliver such an answer. In
-	// case the command never receives it, a copy without Held is scheduled as ordinary mail. Held is the Unix time at
-	// which that copy is due (MSG-5).
+	// Held is nonzero if the message is an answer reserved for a waiting command. Pulls do not deliver such an answer.
+	// In case the command never receives it, a copy without Held is scheduled as ordinary mail, and Held is the Unix
+	// time at which that copy is due (MSG-5).
 	Held int64
-	// SentAt and DueAt are set in a message that was scheduled: the Unix times at which it was sent and at which it
-	// became due. Its item is created only by the next pull or publish after that, which may be days later (MSG-10).
+	// SentAt and DueAt are set only for a scheduled message. They are the Unix times at which it was sent and at which
+	// it became due. The item itself is not created until the next pull or publish after the due time, which may be
+	// days later (MSG-10).
 	SentAt, DueAt int64
 }
 
@@ -155,8 +157,8 @@ func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	return m, err == nil && m.Check() == nil
 }
 
-// HoldAnswer returns the Unix time until which an answer to m, given at now, is withheld from pulls and reserved for
-// the waiting command. It returns 0 if no command is waiting any longer (MSG-5).
+// HoldAnswer returns the Unix time until which an answer to m, sent at now, is withheld from pulls and reserved for the
+// waiting command. It returns 0 if no command is still waiting (MSG-5).
 func (m Message) HoldAnswer(now int64) int64 {
 	if m.Until <= now {
 		return 0
@@ -164,8 +166,7 @@ func (m Message) HoldAnswer(now int64) int64 {
 	return min(m.Until, now+maxWithholdSeconds)
 }
 
-// Held reports whether the item is an answer that is withheld for the command that is waiting for it. No pull delivers
-// such an item (MSG-5).
+// Held reports whether the item is an answer reserved for a waiting command. No pull delivers such an item (MSG-5).
 func (i Item) Held() bool {
 	m, ok := ParseMessage(i.Queue, i.Payload)
 	return ok && m.Held != 0

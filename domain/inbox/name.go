@@ -59,5 +59,5 @@ func CheckQueue(name string) error {
 	return domain.CheckLabel("queue name", name)
 }
 
-// CheckKey returns an error if key is not a valid item key (OBJ-5). A key may contain ].
+// CheckKey returns an error if key is not a valid item key (OBJ-5). A key may contain a closing bracket.
 func CheckKey(key string) error { return domain.CheckLabel("key", key) }

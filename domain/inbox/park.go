@@ -12,7 +12,7 @@ func (l Lease) IsParked(rules Rules, now int64) bool {
 }
 
 // ParkLimits expresses the rule of [Lease.IsParked] as bounds that a store can use in a query. Under share one, an item
-// is parked if its lease has expired and has at least the returned number of attempts (PULL-6).
+// is parked if its lease has expired and its attempt count is at least attempts (PULL-6).
 func ParkLimits(rules Rules, now int64) (ended LeaseExpiry, attempts int64) {
 	return LeaseExpiryAt(now), rules.MaxAttempts
 }

@@ -10,33 +10,33 @@ type Item struct {
 	ExpiresAt int64   // Unix time from which the item is no longer delivered; 0 means never (TIME-6)
 }
 
-// Counts holds the numbers of items that were dropped, skipped or parked instead of being delivered. The next status
-// line reports these numbers, after which they are reset to zero (PULL-7).
+// Counts holds the numbers of items that were dropped, skipped or parked instead of being delivered. They are reported
+// in the next status line and then reset to zero (PULL-7).
 type Counts struct {
 	Dropped int64 `json:"dropped"` // unread matching items that retention removed (RET-2)
 	Errors  int64 `json:"errors"`  // items skipped because the filter failed (PULL-2)
 	Parked  int64 `json:"parked"`  // items parked (PULL-6)
 }
 
-// Plus adds two counts.
+// Plus returns the sum of c and d.
 func (c Counts) Plus(d Counts) Counts {
 	return Counts{Dropped: c.Dropped + d.Dropped, Errors: c.Errors + d.Errors, Parked: c.Parked + d.Parked}
 }
 
-// Subscription is a named view of one queue with its rules (OBJ-2).
+// Subscription is a named view of one queue, together with the rules for reading it (OBJ-2).
 type Subscription struct {
 	Name  string
 	Rules Rules
 	// Broken explains why the stored rules cannot be used, or is empty if they can. In a broken subscription only
 	// Rules.Queue is set, and nothing is delivered (PULL-10).
 	Broken string
-	// Scan is the position of all subscribers under share one: the id of the last item
-	// that was scanned (OBJ-2). It is not used under share all.
+	// Scan is the position that all subscribers have in common under share one: the id of the last item scanned
+	// (OBJ-2). It is not used under share all.
 	Scan       int64
 	Unreported Counts
 	LastError  string // the filter's last error under share one; empty if there is none
 	// Paused indicates that the subscription delivers no jobs (SUB-9). It is not part of the rules, because a worker
-	// replaces them when it starts.
+	// replaces the rules when it starts.
 	Paused bool
 }
 
@@ -58,18 +58,19 @@ type Binding struct {
 	LastPull     int64 // number of the last pull that delivered items; 0 for none
 	Unreported   Counts
 	LastError    string // the filter's last error under share all; empty if there is none
-	// Judged saves the progress of a scan that ran out of time, so that the next pull can continue
-	// it. Under select latest, it is a range of ids after Position in which no item matches the
-	// filter; older items are still unchecked (PULL-14). Under latest per key, the range says
-	// nothing about items whose key differs from the key of item Position+1 (SEL-1).
+	// Judged records the progress of a scan that ran out of time, so that the next pull can resume it. Under select
+	// latest, it is a range of ids after Position in which no item matches the filter; older items have yet to be
+	// checked (PULL-14). Under latest per key, the range applies only to items with the same key as item Position+1
+	// (SEL-1).
 	Judged Span
-	// CountsLeases indicates that the last pull to find jobs counted the subscriber's leases toward the limit, so that
-	// a wait can predict the next pull (JOB-1.8). Every such pull sets it again, so exports omit it.
+	// CountsLeases indicates that the last pull that found jobs counted the subscriber's leases toward the limit. A
+	// wait uses it to predict what the next pull will do (JOB-1.8). Exports omit it, because every such pull sets it
+	// again.
 	CountsLeases bool
 }
 
-// BoundSubscription is a binding with its subscription, and the id of the newest item in the
-// queue, or 0 if the queue is empty.
+// BoundSubscription combines a binding, its subscription and the id of the newest item in the queue. That id is 0 if
+// the queue is empty.
 type BoundSubscription struct {
 	Subscription Subscription
 	Binding      Binding
@@ -95,8 +96,8 @@ type Ack struct {
 }
 
 // Lease assigns an item to one subscriber until the Unix time Until (OBJ-4). If Parked is set, the item is a dead
-// letter and is not leased again (PULL-6). A lease without an owner results from a nack, and only keeps pulls from
-// delivering the item before Until (ACK-3).
+// letter and is not leased again (PULL-6). A nack leaves a lease without an owner, whose only effect is to stop pulls
+// from delivering the item before Until (ACK-3).
 type Lease struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"item,omitempty"`
@@ -107,7 +108,7 @@ type Lease struct {
 	Parked       bool   `json:"parked"`
 }
 
-// QueueCount is a queue with its number of items.
+// QueueCount holds a queue's name and the number of items in it.
 type QueueCount struct {
 	Queue string `json:"queue"`
 	Count int64  `json:"count"`
@@ -122,7 +123,7 @@ type Dedupe struct {
 	// Scheduled is nonzero while the message is still scheduled and has not become an item. It is
 	// then the message's [Scheduled.Number], and Item is 0 (TIME-5).
 	Scheduled int64 `json:"scheduled,omitempty"`
-	// At is the Unix time from which [DedupeTTL] counts: the publish time, unless the record was renewed (PUB-4) or
-	// extended (TIME-5.2).
+	// At is the Unix time from which [DedupeTTL] is measured. This is the publish time, unless the record was renewed
+	// (PUB-4) or extended (TIME-5.2).
 	At int64 `json:"at"`
 }

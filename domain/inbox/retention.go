@@ -2,9 +2,9 @@ package inbox
 
 import "slices"
 
-// Retention limits what a queue keeps (CFG-2). 0 means no limit.
+// Retention limits how many items a queue keeps, and for how long (CFG-2). A zero field means no limit.
 type Retention struct {
-	MaxItems int64 // items
+	MaxItems int64 // number of items
 	MaxAge   int64 // seconds
 }
 
@@ -14,9 +14,9 @@ func DefaultRetention() Retention { return Retention{MaxItems: 10000} }
 // MaxRemoval is the maximum number of items that one publish removes (RET-4).
 const MaxRemoval = 1000
 
-// Removal returns how many old items a publish may remove, given how many new items it stored. Up to [MaxRemoval], the
-// result is higher than stored, so that a queue over its limit shrinks. It is low enough that other writers do not wait
-// long (RET-4).
+// Removal returns how many old items a publish may remove, given how many new items it stored. The result exceeds
+// stored, up to a maximum of [MaxRemoval], so that a queue that is over its limit shrinks. It is still small enough
+// that other writers do not wait long (RET-4).
 func Removal(stored int) int {
 	const more = 250
 	return min(stored+more, MaxRemoval)
@@ -29,13 +29,13 @@ type QueueReader struct {
 	LowestOpen   int64 // lowest item with a lease that was neither acked nor parked; 0 for none
 }
 
-// AgedBefore returns the Unix time before which an item must have been created to be too old at now. ok is false if
-// there is no age limit (RET-2). An item of exactly the maximum age is kept.
+// AgedBefore returns the age cutoff at now, as a Unix time: items created before it are too old. ok is false if there
+// is no age limit (RET-2). An item of exactly the maximum age is kept.
 func (r Retention) AgedBefore(now int64) (before int64, ok bool) {
 	return now - r.MaxAge, r.MaxAge > 0
 }
 
-// Excess returns how many of count items are over the limit (RET-1).
+// Excess returns the number of items by which count exceeds the limit (RET-1).
 func (r Retention) Excess(count int64) int64 {
 	if r.MaxItems == 0 {
 		return 0
@@ -43,9 +43,9 @@ func (r Retention) Excess(count int64) int64 {
 	return max(0, count-r.MaxItems)
 }
 
-// Hold returns the retention floor, which is the highest id that the MaxItems limit may remove. The result is at most
-// top. Every subscriber's position has reached that id. In each share-one subscription that has subscribers, the id is
-// also below all open leases (RET-1).
+// Hold returns the retention floor, which is the highest id that the MaxItems limit may remove. The floor is never
+// higher than top or than any subscriber's position. It is also below every open lease in each share-one subscription
+// that has subscribers (RET-1).
 //
 // A subscription without subscribers does not lower the floor (RET-3), and neither does a closed
 // session (SES-8). If a subscription's rules cannot be read, the conditions of both share all and
@@ -83,8 +83,8 @@ type Loss struct {
 	Certain      bool // the item had an open lease, so it counts without running the filter
 }
 
-// Losses returns the losses for a queue's readers if the items in removed are deleted. removed must be ascending. acks
-// and leases are the acks and leases on those items.
+// Losses returns the losses that a queue's readers would incur if the items in removed were deleted. removed must be in
+// ascending order. acks and leases hold the acks and leases on those items.
 func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) []Loss {
 	type claim struct {
 		subscription string
@@ -151,9 +151,9 @@ func Drop(readers []QueueReader, losses []Loss, matches func(subscription string
 	}
 }
 
-// Advance returns a position after items were removed. The position moves past the removed items
-// that directly follow it, but never past a kept item (RET-2). removed must be ascending. next is
-// the first kept item after the position, or 0 if there is none.
+// Advance returns the new value of position after items have been removed. The position moves past any removed items
+// that directly follow it, but never past a remaining item (RET-2). removed must be in ascending order. next is the
+// first remaining item after the position, or 0 if there is none.
 //
 // The PostgreSQL function tundish_position_after duplicates this rule, so change both together.
 func Advance(position int64, removed []int64, next int64) int64 {

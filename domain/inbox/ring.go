@@ -14,7 +14,7 @@ type Question struct {
 // Ring detects a deadlock between agents that wait for each other's answers (SES-13). It is called when asker is about
 // to wait for reader. It returns the shortest chain of open questions through which reader is already waiting for
 // asker, or nil if there is none. The first question is from reader, and the last is to asker. openQuestions returns
-// the open questions to an agent.
+// the open questions addressed to an agent.
 //
 // A role is a name that several sessions can share. If only one session reads a role's mail, sole
 // maps the role to that session's name, and waiting for the role counts as waiting for the session.

@@ -26,9 +26,9 @@ func (e UnknownRulesError) Error() string {
 	return e.Choice + afterUnknownChoice
 }
 
-// UnknownRulesIn recovers the error from a text that ends with [Subscription.Broken]. That text is all that a store
-// reports about unusable rules, both in subscriptions and in check results. If the rules are broken in another way, or
-// not at all, it returns the zero value.
+// UnknownRulesIn recovers an [UnknownRulesError] from text that ends with the value of [Subscription.Broken]. That text
+// is the only information a store provides about unusable rules, whether in a subscription or in the result of a check.
+// If the rules are valid, or are broken for another reason, it returns the zero value.
 func UnknownRulesIn(broken string) UnknownRulesError {
 	if broken == "" {
 		return UnknownRulesError{}

@@ -1,10 +1,10 @@
 package inbox
 
-// Scheduled is a message that is not an item yet, because it is not due yet. Once it is due, the next publish or pull
-// on its queue turns it into an item. The item gets its id only then, so no subscriber's position can already be beyond
-// it (TIME-1).
+// Scheduled is a message that is waiting for its due time and is not yet an item. Once it is due, the next publish or
+// pull on its queue turns it into one. The item's id is assigned only at that point, so no subscriber's position can
+// already be past it (TIME-1).
 type Scheduled struct {
-	Number    int64 // for `unschedule`
+	Number    int64 // identifies the message to the unschedule command
 	Queue     string
 	Key       *string // nil if the message has no key
 	Payload   []byte  // canonical JSON
@@ -23,9 +23,9 @@ type DueBy struct {
 	MadeAfter int64 // due if Delayed and MadeAt > this
 }
 
-// DueAt returns the bounds at now. A delay that began more than a minute in the future was stored with an incorrect
-// clock. Its remaining length is unknown, so it counts as elapsed, as with due times and leases (STO-7). A fixed time
-// specified by the publisher is always honored.
+// DueAt returns the bounds that select the messages due at now. A delay that starts more than a minute in the future
+// must have been stored while the clock was wrong. Because the time remaining is unknown, the delay is treated as
+// having elapsed, just as due times and leases are (STO-7). A fixed time specified by the publisher is always honored.
 func DueAt(now int64) DueBy { return DueBy{AtMost: now, MadeAfter: now + clockSlack} }
 
 // Has reports whether a message is due. The PostgreSQL function tundish_publish duplicates this rule, so change both
@@ -37,8 +37,7 @@ func (r DueBy) Has(s Scheduled) bool {
 // MaxRelease is the maximum number of due messages that one publish or pull turns into items, per queue (TIME-4).
 const MaxRelease = 500
 
-// Released returns the item that the message becomes at now. It counts as created now
-// (TIME-2).
+// Released returns the item that the message becomes at now. Its creation time is now (TIME-2).
 func (s Scheduled) Released(now int64) Item {
 	return Item{Queue: s.Queue, Key: s.Key, Payload: s.Payload, CreatedAt: now, ExpiresAt: s.ExpiresAt}
 }

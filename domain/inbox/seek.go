@@ -11,9 +11,8 @@ type Place struct {
 
 // At converts a place into a position, which is the id after which the next pull begins (SEEK-1).
 //
-// newest is the queue's newest id. The position never exceeds it, so that items published later are
-// not skipped. first matters only for a place with Since: it is the id of the first item that was
-// created at that time or later, or 0 if there is none.
+// newest is the queue's newest id. The position never exceeds it, so that items published later are not skipped. first
+// is used only if Since is set. It is the id of the first item created at that time or later, or 0 if there is none.
 func (p Place) At(first, newest int64) int64 {
 	switch {
 	case p.New, p.Since > 0 && first == 0:
@@ -26,12 +25,12 @@ func (p Place) At(first, newest int64) int64 {
 	return 0
 }
 
-// Seek returns a subscription and its bindings after one subscriber was moved to a position and
-// made due. Acks, leases and counts do not change.
+// Seek moves one subscriber to a position, makes its binding due, and returns the updated subscription and bindings.
+// Acks, leases and counts do not change.
 //
-// Under share one, it moves the position that all subscribers share. It also lowers any binding's
-// own position that is beyond the new one, because the bindings' positions apply again if the
-// subscription is changed to share all (SUB-2, SEEK-2).
+// Under share one, Seek moves the position that all subscribers share. It also moves back any binding whose own
+// position is past the new one, because those positions take effect again if the subscription is changed to share all
+// (SUB-2, SEEK-2).
 func Seek(sub Subscription, bindings []Binding, subscriber string, position, now int64) (Subscription, []Binding) {
 	moved := slices.Clone(bindings)
 	shared := sub.Rules.Share == One

@@ -8,8 +8,7 @@ import (
 	"strings"
 )
 
-// RouteWait is how many seconds an item about a branch waits for a session to take over that branch
-// (SES-9).
+// RouteWait is how long, in seconds, an item concerning a branch waits for a session to take over that branch (SES-9).
 const RouteWait = 24 * 60 * 60
 
 // Suspended is the NextAt of a binding whose session is closed. Such a binding keeps its position,
@@ -26,17 +25,17 @@ func digest(parts ...string) string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// FolderStems returns the possible stems for the names of a directory's sessions, in order of preference. A stem is the
-// first part of such a name, such as app in app.claude. The first stem is made from name, the directory's name. The
-// others add a hash of identity, for use if another directory has reserved the first. identity must be unique to the
-// directory, even across machines (SES-4).
+// FolderStems returns the candidate stems for the names of a directory's sessions, in order of preference. A stem is
+// the first part of a session name, such as "app" in "app.claude". The first candidate is derived from name, the
+// directory's name. The others append a hash of identity, and are used if another directory has already reserved the
+// first. identity must be unique to the directory, even across machines (SES-4).
 func FolderStems(name, identity string) []string {
 	stem := cmp.Or(strings.Trim(FitName(strings.ReplaceAll(name, ":", "-"), maxStem), ".-"), "work")
 	suffix := digest(identity)
 	return []string{stem, stem + "-" + suffix[:3], stem + "-" + suffix}
 }
 
-// SessionName returns the first unused session name: app.claude, then app.claude-2 (SES-4).
+// SessionName returns the first unused name in a sequence such as app.claude, app.claude-2 and so on (SES-4).
 func SessionName(stem, host string, taken func(name string) bool) string {
 	name := stem + "." + host
 	for n := 2; taken(name); n++ {
@@ -65,8 +64,8 @@ func (s Subscription) Reserves() string {
 	return ""
 }
 
-// Route returns a branch subscription, which delivers each item about a branch to exactly one of a
-// user's sessions. rules select those items (SES-9).
+// Route returns a branch subscription, which delivers each item about a branch to exactly one of a user's sessions. The
+// rules argument selects those items (SES-9).
 func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
 	rules.Share, rules.Consume = One, OnRead

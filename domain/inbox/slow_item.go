@@ -11,7 +11,7 @@ import (
 // Such an item stays unread, because the machine may only have been busy. But it must not slow every hook, so after
 // two timeouts they leave it to pulls that have more time (PULL-15.13).
 
-// SlowItemPrefix is the name prefix of the states that hold a [SlowItem].
+// SlowItemPrefix is the name prefix of the states that store [SlowItem] records.
 const SlowItemPrefix = "tundish/slow-item/"
 
 // Hooks skip an item once it has timed out twice. They retry it with a backoff that doubles after each further timeout,
@@ -22,21 +22,23 @@ const (
 	longestPauseSeconds = 3600
 )
 
-// SlowItem describes the last item that timed out for one binding. The zero value means that none has.
+// SlowItem describes the last item whose filter or template timed out for one binding. The zero value means that no
+// item has timed out.
 type SlowItem struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"`
 	Item         int64  `json:"item"`
 	Expressions  uint32 `json:"expressions"` // a checksum of the filter and the template
 	Timeouts     int    `json:"timeouts"`
-	At           int64  `json:"at"`             // the Unix second of the last timeout
+	At           int64  `json:"at"`             // Unix time of the last timeout
 	Told         bool   `json:"told,omitempty"` // the subscriber has been sent [SlowItem.Message]
 }
 
-// SlowItemState returns the name of the state that holds a binding's record.
+// SlowItemState returns the name of the state that stores a binding's [SlowItem].
 func SlowItemState(b Binding) string { return SlowItemPrefix + b.Subscription + "/" + b.Subscriber }
 
-// ParseSlowItem parses a state's data. Missing or damaged data yields the zero value, so that the item is simply tried.
+// ParseSlowItem parses the data of a stored state. If the data is missing or damaged, it returns the zero value, so the
+// item is tried as usual.
 func ParseSlowItem(data []byte) (r SlowItem) {
 	if json.Unmarshal(data, &r) != nil {
 		return SlowItem{}
@@ -44,7 +46,7 @@ func ParseSlowItem(data []byte) (r SlowItem) {
 	return r
 }
 
-// AfterTimeout returns the record that follows r when an item times out at the Unix second now.
+// AfterTimeout returns the updated record after an item times out at the Unix time now.
 func (r SlowItem) AfterTimeout(b BoundSubscription, item, now int64) SlowItem {
 	expressions := checksum(b.Subscription.Rules)
 	if r.Item != item || r.Expressions != expressions {
@@ -58,13 +60,13 @@ func (r SlowItem) AfterTimeout(b BoundSubscription, item, now int64) SlowItem {
 // IsLasting reports whether the item has timed out often enough that someone should be notified.
 func (r SlowItem) IsLasting() bool { return r.Timeouts >= timeoutsToLeave }
 
-// HoldsUp reports whether the item keeps timing out and is still unread, under the expressions that were too slow for
-// it.
+// HoldsUp reports whether the item is blocking its subscriber: it has timed out repeatedly, it is still unread, and the
+// filter and template have not changed since.
 func (r SlowItem) HoldsUp(rules Rules, position int64) bool {
 	return r.IsLasting() && r.Expressions == checksum(rules) && r.Item > position
 }
 
-// IsLeft reports whether a hook at the Unix second now skips the item without trying it.
+// IsLeft reports whether a hook that runs at the Unix time now should skip the item without evaluating it.
 func (r SlowItem) IsLeft(rules Rules, now int64) bool {
 	if !r.IsLasting() || r.Expressions != checksum(rules) {
 		return false
@@ -74,7 +76,7 @@ func (r SlowItem) IsLeft(rules Rules, now int64) bool {
 	return r.At <= now && now < r.At+pause
 }
 
-// Message tells the subscriber how to get the item. pull is the command line that retrieves it.
+// Message returns a notice that tells the subscriber how to retrieve the item. pull is the command line to suggest.
 func (r SlowItem) Message(pull string) string {
 	return fmt.Sprintf("Item %d of your subscription %s takes longer to filter than a hook may run, perhaps because this machine is busy. "+
 		"It stays unread, with the items after it. Unless it has arrived meanwhile, run: %s\nThis message needs no reply.", r.Item, r.Subscription, pull)

@@ -12,16 +12,15 @@ import (
 type State struct {
 	Name      string
 	Version   int64  // changes with each commit; 0 if there is no such state
-	Data      []byte // any bytes
+	Data      []byte // arbitrary bytes
 	ExpiresAt int64  // Unix seconds; 0 for never
 }
 
-// ReservedPrefix is the name prefix of some states that tundish reserves for its own use, such as the record of a
-// queue's spared items. Publishers cannot use it. Existing databases contain these names, so the prefix must not
-// change.
+// ReservedPrefix begins the names of certain states that tundish keeps for its own use, such as the record of a queue's
+// spared items. Publishers cannot use it. Existing databases contain these names, so the prefix must not change.
 const ReservedPrefix = "failure/"
 
-// State limits.
+// Size limits for states.
 const (
 	MaxStateBytes     = 1 << 20
 	maxStateNameBytes = 1024
@@ -30,8 +29,8 @@ const (
 // Expired reports whether the state has expired at now, and therefore counts as deleted.
 func (s State) Expired(now int64) bool { return expired(s.ExpiresAt, now) }
 
-// NextVersion returns the version for a commit at now. Versions follow the clock, so that a state
-// that is deleted and later created again does not repeat them.
+// NextVersion returns the version for a commit at now. Versions are derived from the clock, so that a state that is
+// deleted and later re-created does not reuse an old version.
 func (s State) NextVersion(now int64) int64 { return max(s.Version+1, now*1_000_000) }
 
 // CheckState returns an error if a publisher is not allowed to use this state name.
@@ -50,7 +49,7 @@ func CheckState(name string) error {
 
 // Withdrawn reports whether an item should be deleted when its publisher withdraws it. It is deleted if some subscriber
 // would still receive it later, or if nobody can have received it yet. Otherwise it is kept (PUB-5). readers are the
-// subscriptions whose filter matches the item. acks and leases are the item's acks and leases.
+// subscriptions whose filter matches the item. acks and leases hold the acks and leases on it.
 func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, now int64) bool {
 	for _, loss := range Losses(readers, []int64{item}, acks, leases) {
 		held := func(l Lease) bool { return l.Subscription == loss.Subscription && l.Held(now) }

@@ -5,7 +5,7 @@ import "strconv"
 // statusPrefix is the beginning of every status line, and of no other line (PULL-16).
 const statusPrefix = "tundish: subscription="
 
-// Status is the line before a subscription's items in a pull.
+// Status is the line that a pull prints before a subscription's items.
 type Status struct {
 	Subscription string
 	Subscriber   string
@@ -48,7 +48,7 @@ func (s Status) String() string {
 	return string(b)
 }
 
-// Bytes returns the length of the line with its newline.
+// Bytes returns the length of the line, including its newline.
 func (s Status) Bytes() int { return len(s.String()) + 1 }
 
 // statusReserve returns the length of the longest possible status line for the two names, with its

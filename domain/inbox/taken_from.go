@@ -3,7 +3,7 @@ package inbox
 // Delivery is the evidence that one of a subscriber's subscriptions delivered an item.
 type Delivery struct {
 	Subscription string
-	Recorded     bool // the subscriber has an ack, a lease or a shown mark for the item there
+	Recorded     bool // the subscriber has an ack, a lease or a shown mark for the item in this subscription
 	Matches      bool // the filter matches the item
 }
 

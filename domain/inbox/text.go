@@ -24,8 +24,8 @@ func Strip(text string) string {
 	}, domain.StripANSI(strings.ToValidUTF8(text, "\uFFFD")))
 }
 
-// Tag returns the tag of an item, [queue#id]. A ] in an old queue name is escaped, so
-// that the tag ends at its own ] (STO-6).
+// Tag returns an item's tag, in the form [queue#id]. Old queue names may contain a closing bracket, which is escaped so
+// that it does not end the tag early (STO-6).
 func Tag(queue string, id int64) string {
 	return "[" + strings.ReplaceAll(domain.Escape(queue), "]", `\u005d`) + "#" + strconv.FormatInt(id, 10) + "]"
 }
@@ -72,7 +72,7 @@ func payloadPrefix(payload []byte, size int) []byte {
 	return payload[:min(end, len(payload))]
 }
 
-// Rendering is the result of an item's template.
+// Rendering is the result of applying a template to an item.
 type Rendering struct {
 	Text string // the outputs, joined by newlines
 	Err  string // why the template failed; empty if it did not
@@ -85,14 +85,15 @@ const maxTemplateError = 200
 // rules have no template. program is the prefix for suggested commands, such as "tundish --db /srv/t.db"; empty means
 // "tundish".
 //
-// limit is the size of the pull's output in bytes. Without a template, a longer text may be truncated somewhere after
-// limit bytes, to avoid formatting the part of a large payload that cannot be printed. [Cut] gives the same result for
-// the shortened text as for the whole text (PULL-9).
+// limit is the maximum size of the pull's output, in bytes. Without a template, longer text may be truncated at some
+// point after limit bytes, to avoid formatting the part of a large payload that cannot be printed. [Cut] gives the same
+// result for the shortened text as for the whole text (PULL-9).
 func ItemText(item Item, consume Consume, rendering *Rendering, limit int, program string) string {
 	return ItemTextAt(item, consume, rendering, limit, program, item.CreatedAt)
 }
 
-// ItemTextAt is like ItemText, for a pull at the Unix second now. An old message shows its age (SES-12).
+// ItemTextAt is like [ItemText], but for a pull at the Unix time now. The text of an old message includes its age
+// (SES-12).
 func ItemTextAt(item Item, consume Consume, rendering *Rendering, limit int, program string, now int64) string {
 	if rendering == nil {
 		return defaultText(item, limit, program, now)
@@ -191,8 +192,8 @@ func beginsWithTag(line string) bool {
 // Program is the default program name in suggested commands.
 const Program = "tundish"
 
-// Cut shortens text to at most size bytes, without splitting a character. A shortened text ends
-// with show, the command that prints the whole item (PULL-9). A text that fits is not changed.
+// Cut shortens text to at most size bytes, without splitting a character. If the text is shortened, it ends with show,
+// the command that prints the whole item (PULL-9). Text that already fits is returned unchanged.
 func Cut(text string, size int, show string) string {
 	if len(text) <= size {
 		return text

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Each wake-up costs a model request, so wake-ups are limited. They are at least WakePause milliseconds apart, and at
-// most MaxWakes happen within WakeHour milliseconds (WAKE-6).
+// Each wake-up costs a model request, so wake-ups are rate-limited. They are at least WakePause milliseconds apart, and
+// no more than MaxWakes occur within WakeHour milliseconds (WAKE-6).
 const (
 	WakePause = 3_000
 	WakeHour  = 3_600_000
@@ -14,10 +14,10 @@ const (
 )
 
 // NextWake returns the earliest time, now or later, at which waiting mail may wake an idle session. All times are Unix
-// milliseconds. woken holds the times of the session's earlier wake-ups. Those after now are ignored, because the clock
-// has been set back since.
+// milliseconds. woken holds the times of the session's earlier wake-ups. Any that are later than now are ignored,
+// because the clock must have been set back.
 //
-// If message is set, the mail is a message to the session's agent, and wakes it immediately. Other items wait until the
+// If message is true, the mail is a message to the session's agent and wakes it immediately. Other items wait until the
 // interval every has passed since the last wake-up. Nothing wakes a session twice within WakePause, or more than
 // MaxWakes times within WakeHour.
 func NextWake(woken []int64, now int64, message bool, every int64) int64 {
@@ -36,7 +36,7 @@ func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 	return next
 }
 
-// WatchQueue is the queue to which the poller, tundish watch, publishes.
+// WatchQueue is the queue that the poller (tundish watch) publishes to.
 const WatchQueue = "github-watch"
 
 // Wakes reports whether an item should wake an idle session, which costs a model request. It is false only for an item

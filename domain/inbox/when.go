@@ -26,19 +26,19 @@ func (w When) From(now int64) int64 {
 // latestTime is the last second of the year 9999.
 const latestTime = 253402300799
 
-// LooksLikeUnixTime reports whether the user probably meant the number of seconds in In as a Unix time. This is assumed
-// if it falls between a year before now and ten years after (IN-3).
+// LooksLikeUnixTime reports whether the user probably meant w.In as a Unix time. That is assumed if the time would fall
+// between one year before now and ten years after now (IN-3).
 func (w When) LooksLikeUnixTime(now int64) bool {
 	const year = 365 * 86400
 	return w.In > max(now-year, 30*year) && w.In < now+10*year
 }
 
 // ParseTime parses @SECONDS, or a date such as 2026-01-31 with an optional time of day and offset, and returns Unix
-// seconds. A text without an offset is interpreted in zone, or is rejected if zone is nil. The time must be after 1970
-// and before the year 10000 (IN-3).
+// seconds. A time without an offset is interpreted in zone, or rejected if zone is nil. The time must be after 1970 and
+// before the year 10000 (IN-3).
 func ParseTime(text string, zone *time.Location) (int64, error) { return parseTime("", text, zone) }
 
-// ParseWhen parses a duration from now, or a time as ParseTime does.
+// ParseWhen parses either a duration from now or a time in one of the formats that [ParseTime] accepts.
 func ParseWhen(text string, zone *time.Location) (w When, err error) {
 	looksLikeDate := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
 	endsLikeDuration := strings.TrimRight(text, "smhd0123456789") != text
@@ -50,8 +50,8 @@ func ParseWhen(text string, zone *time.Location) (w When, err error) {
 	return w, err
 }
 
-// ParsePast parses a duration before now, or a time as ParseTime does, and returns Unix seconds. The duration needs a
-// unit, because a bare number could be the id of an item.
+// ParsePast parses either a duration before now or a time in one of the formats that [ParseTime] accepts, and returns
+// Unix seconds. The duration must have a unit, because a bare number could be an item id.
 func ParsePast(text string, now int64, zone *time.Location) (int64, error) {
 	if text != "" && strings.ContainsAny(text[len(text)-1:], "smhd") {
 		ago, err := ParseDuration(text)

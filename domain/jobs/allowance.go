@@ -2,19 +2,19 @@ package jobs
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Claim is the stored state of a job. The zero value means that the job or its subscription has been removed.
+// Claim is the stored state of a job. The zero value means that the job or its subscription no longer exists.
 type Claim struct {
 	Rules inbox.Rules
 	Ack   *inbox.Ack
 	Lease *inbox.Lease
 }
 
-// AreLeased reports whether the items of a subscription are jobs.
+// AreLeased reports whether a subscription leases its items, which makes them jobs.
 func AreLeased(sub inbox.Subscription) bool {
 	return GrantsLeases(sub.Rules)
 }
 
-// Allowance specifies which jobs of a subscription a reader may receive now. The zero value allows all.
+// Allowance specifies which jobs of a subscription a reader may receive now. The zero value allows every job.
 type Allowance struct {
 	IsFull   bool    // the reader receives no jobs
 	Limit    int64   // maximum number of jobs; 0 defers to the rules
@@ -24,8 +24,8 @@ type Allowance struct {
 	NoteRetry func(inbox.Lease)
 }
 
-// AllowanceWithin returns the allowance of a reader that holds some jobs of a subscription with a limit. If the limit
-// is 0, the reader receives no more until it holds none (JOB-1.1).
+// AllowanceWithin returns the allowance of a reader, given the subscription's limit and the number of jobs that the
+// reader already holds. If the limit is 0, the reader receives no more jobs until it holds none (JOB-1.1).
 func AllowanceWithin(limit, held int64) Allowance {
 	if held >= max(1, limit) {
 		return Allowance{IsFull: true}
@@ -33,8 +33,8 @@ func AllowanceWithin(limit, held int64) Allowance {
 	return Allowance{Limit: limit - held}
 }
 
-// CountHeld returns how many of the leases a subscriber holds at the given Unix time. Dead letters, and jobs that are
-// waiting for a retry or for their keys, are not held by anyone (JOB-1.7).
+// CountHeld returns how many of the leases a subscriber holds at the given Unix time. No one holds a dead letter, or a
+// job that is waiting for a retry or for its key (JOB-1.7).
 func CountHeld(leases []inbox.Lease, subscriber string, now int64) (count int64) {
 	for _, lease := range leases {
 		if lease.Owner == subscriber && lease.Held(now) {

@@ -1,6 +1,6 @@
 package jobs
 
-// Cancellation counts what a cancellation found among the jobs with a key (LIB-13).
+// Cancellation summarizes what happened to the jobs with a given key when they were canceled (LIB-13).
 type Cancellation struct {
 	Stopped    int // jobs that were deleted
 	PartlyDone int // jobs in Stopped that some subscription had already completed

@@ -15,11 +15,11 @@ import (
 // items, and how it names its subscriptions. The rules for all leases are in domain/inbox.
 
 // Balance decides whether retries or new items go first in a consumer's next turn (LIB-2.9). The kind that goes first
-// gets as many of the free workers as it needs, and the other kind gets the rest. A turn therefore usually leases only
-// one kind, which touches fewer database pages than a mix does. While both kinds are waiting, each gets half of the
-// workers over time.
+// gets as many free workers as it needs, and the other kind gets the rest. A turn therefore usually leases only one
+// kind, which touches fewer database pages than leasing a mix would. While both kinds are waiting, each gets half of
+// the workers over time.
 //
-// In the zero value, retries go first.
+// The zero value gives retries the first turn.
 type Balance struct {
 	retriesAhead int // retries started while retries went first, minus the same count for new items
 }
@@ -27,8 +27,8 @@ type Balance struct {
 // RetriesFirst reports whether retries go first in the next turn.
 func (b Balance) RetriesFirst() bool { return b.retriesAhead <= 0 }
 
-// RetrySlots returns how many of the free workers get a retry, given the numbers of retries and of new items that are
-// waiting. The PostgreSQL function tundish_take_turn duplicates this rule, so change both together.
+// RetrySlots returns how many of the free workers get a retry, given how many retries and new items are waiting. The
+// PostgreSQL function tundish_take_turn duplicates this rule, so change both together.
 func (b Balance) RetrySlots(free, retries, newItems int) int {
 	if b.RetriesFirst() {
 		return min(retries, free)
@@ -37,7 +37,7 @@ func (b Balance) RetrySlots(free, retries, newItems int) int {
 }
 
 // After returns the balance after a turn that started the given numbers of retries and new items. Only the kind that
-// went first is counted, because the other one took workers that would have been idle.
+// went first is counted, because the other kind used only workers that would otherwise have been idle.
 func (b Balance) After(retries, newItems int) Balance {
 	if b.RetriesFirst() {
 		return Balance{b.retriesAhead + retries}
@@ -60,8 +60,8 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	})
 }
 
-// RoundUpDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. That
-// can be one more than delay, because Unix rounds down (LIB-7.1, TIME-1.8).
+// RoundUpDelay returns the number of seconds to add to now.Unix() so that at least delay seconds pass. The result can
+// be one more than delay, because the Unix method rounds down (LIB-7.1, TIME-1.8).
 func RoundUpDelay(delay int64, now time.Time) int64 {
 	if delay > 0 && now.Nanosecond() > 0 {
 		return delay + 1
@@ -69,9 +69,9 @@ func RoundUpDelay(delay int64, now time.Time) int64 {
 	return delay
 }
 
-// QueueSubscription returns the name of the subscription for consumers with the given name on queue. It is used if a
-// subscription with the plain name already reads another queue. An example is billing.refunds-1a2b3c4d (LIB-2.7). The
-// hash avoids collisions with names that people choose, and between queue names that are equal after truncation.
+// QueueSubscription returns the subscription name that consumers with the given name use for queue when a subscription
+// with their plain name already reads another queue. An example is billing.refunds-1a2b3c4d (LIB-2.7). The hash
+// prevents collisions with names that people choose, and between queue names that become identical when truncated.
 func QueueSubscription(name, queue string) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
@@ -79,8 +79,8 @@ func QueueSubscription(name, queue string) string {
 	return inbox.FitName(name+"."+queue, inbox.MaxNameBytes-len(suffix)) + suffix
 }
 
-// ConsumerName is the inverse of [QueueSubscription]. It returns subscription itself if that is a plain name, or if the
-// consumers' name was so long that it was truncated.
+// ConsumerName is the inverse of [QueueSubscription]. It returns subscription unchanged if it is already a plain name,
+// or if the consumers' name was so long that it was truncated.
 func ConsumerName(subscription, queue string) string {
 	for end := range subscription {
 		if name := subscription[:end]; QueueSubscription(name, queue) == subscription {

@@ -11,20 +11,20 @@ import (
 // MaxCounted is the maximum number of rows read for one count, so that its cost does not grow with the queue.
 const MaxCounted = 10_000
 
-// Counts counts the stored jobs of a leasing subscription by state (JOB-5.1).
+// Counts holds the number of stored jobs in each state for a leasing subscription (JOB-5.1).
 type Counts struct {
 	Done, Running, Dead int64
 	Waiting             int64 // includes retries, and scheduled messages that are due
-	Retrying            int64 // those among Waiting that have had an attempt, including postponed ones
-	HeldUp              int64 // behind a dead letter, and not among Waiting
+	Retrying            int64 // Waiting jobs that have been attempted before, including postponed ones
+	HeldUp              int64 // blocked by a dead letter; not included in Waiting
 	IsPaused            bool
 
-	// These indicate that counting stopped early, so the count is a lower bound.
+	// These fields indicate that counting stopped early, so the corresponding count is a lower bound.
 	MoreDone, MoreRunning, MoreWaiting bool
 }
 
-// With returns the counts with one more item. An item that no worker will receive, such as an expired one, is not a
-// job.
+// With returns the counts after adding one item in the given state. An item that no worker will receive, such as an
+// expired one, is not a job and is not counted.
 func (c Counts) With(state State) Counts {
 	switch state {
 	case Done:
@@ -45,14 +45,14 @@ func (c Counts) With(state State) Counts {
 // Open returns how many of the counted jobs are running, or will run without intervention.
 func (c Counts) Open() int64 { return c.Running + c.Waiting }
 
-// HasOpen reports whether any job is open, or an open job may be among those that were not counted (JOB-5.2).
+// HasOpen reports whether any job is open, or whether one of the uncounted jobs might be (JOB-5.2).
 func (c Counts) HasOpen() bool { return c.Open() > 0 || c.MoreRunning || c.MoreWaiting }
 
 // Part is the number of jobs in one state.
 type Part struct {
 	Word    string
 	Count   int64
-	IsBound bool // there may be more
+	IsBound bool // Count is a lower bound
 }
 
 // Figure returns the count, with a plus sign if it is a lower bound.
@@ -71,7 +71,7 @@ func (c Counts) Parts() [4]Part {
 }
 
 // PartsWithRetries is like [Counts.Parts], but counts the retrying jobs separately from the waiting ones (JOB-5.4).
-// They have leases, like the running jobs, so counting stops for both at once.
+// Retrying and running jobs both have leases, so if one of these two counts is a lower bound, so is the other.
 func (c Counts) PartsWithRetries() [5]Part {
 	parts := c.Parts()
 	done, running, waiting, dead := parts[0], parts[1], parts[2], parts[3]
@@ -79,7 +79,7 @@ func (c Counts) PartsWithRetries() [5]Part {
 	return [5]Part{done, running, waiting, {"retrying", c.Retrying, c.MoreRunning}, dead}
 }
 
-// Remark returns a note on what is keeping jobs from running, such as "3 held up, paused", or "".
+// Remark returns a note on what is keeping jobs from running, such as "3 held up, paused", or "" if nothing is.
 func (c Counts) Remark() string {
 	switch {
 	case c.HeldUp > 0 && c.IsPaused:

@@ -11,12 +11,12 @@ type Usage struct {
 	Readers []inbox.QueueReader
 	Acks    []inbox.Ack
 	Leases  []inbox.Lease
-	Shown   []int64 // the items that a subscriber has received without a lease, and has yet to ack
+	Shown   []int64 // items delivered without a lease that have not been acked yet
 }
 
 // Deletable returns the items that a subscription acked before the given Unix time and that no other subscription
-// needs, in ascending order. An item is needed while it is unread, awaits an ack, or is a dead letter. The needs of a
-// subscription with unusable rules are unknown, so it keeps all items (LIB-16).
+// needs, in ascending order. An item is needed while it is unread, awaits an ack, or is a dead letter. If any
+// subscription has unusable rules, there is no way to tell what it needs, so all items are kept (LIB-16).
 func (u Usage) Deletable(subscription string, before int64) (items []int64) {
 	if slices.ContainsFunc(u.Readers, func(r inbox.QueueReader) bool { return r.Subscription.Broken != "" }) {
 		return nil

@@ -5,8 +5,8 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // IsPaused reports whether a subscription delivers no jobs because it was paused (SUB-9).
 func IsPaused(sub inbox.Subscription) bool { return sub.Paused && CanPause(sub.Rules) }
 
-// KeepsPause reports whether a subscription is still paused after a change to new rules. A pause ends when the
-// subscription stops leasing its items. It survives the repair of rules that could not be used (SUB-9).
+// KeepsPause reports whether a subscription remains paused after its rules change. A pause ends when the subscription
+// stops leasing its items, but not when unusable rules are repaired (SUB-9).
 func KeepsPause(sub inbox.Subscription, rules inbox.Rules) bool {
 	hadJobs := sub.Broken != "" || CanPause(sub.Rules)
 	return sub.Paused && hadJobs && CanPause(rules)

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LedgerPrefix followed by a subscription name is the name of the state that holds its [Ledger].
+// LedgerPrefix, followed by a subscription name, names the state that stores the subscription's [Ledger].
 const LedgerPrefix = "finished jobs "
 
 const (
@@ -36,23 +36,25 @@ func (r Report) String() string {
 	return text
 }
 
-// Ledger records which jobs of a subscription have been reported. The zero value records none (JOB-6).
+// Ledger records which jobs of a subscription have been reported. The zero value means that none have been (JOB-6).
 type Ledger struct {
-	Queue      string     `json:"queue"`
-	Through    int64      `json:"through"`              // the items up to this id have been counted
-	Leftovers  []Leftover `json:"leftovers,omitempty"`  // the newest of those that may still run, ascending
+	Queue   string `json:"queue"`
+	Through int64  `json:"through"` // the items up to this id have been counted
+	// Leftovers holds the newest of the counted jobs that may still run, in ascending order.
+	Leftovers  []Leftover `json:"leftovers,omitempty"`
 	Unreported int64      `json:"unreported,omitempty"` // done jobs whose own reports were suppressed
 	SingleAt   int64      `json:"single_at,omitempty"`  // when a single successful job last caused a report
 	Reports    []Report   `json:"reports,omitempty"`    // oldest first
 }
 
-// Leftover is a job that was not done when its queue was finished, such as a dead letter.
+// Leftover is a job, such as a dead letter, that was not done when its queue ran out of open jobs.
 type Leftover struct {
 	Item   int64 `json:"item"`
 	DiedAt int64 `json:"died_at,omitempty"` // Unix seconds; 0 if it was not dead
 }
 
-// ParseLedger parses a state's data. A missing or damaged ledger is empty, so its jobs are reported again.
+// ParseLedger parses the data of a stored state. A missing or damaged ledger is treated as empty, so its jobs are
+// reported again.
 func ParseLedger(data []byte) (ledger Ledger) {
 	if json.Unmarshal(data, &ledger) != nil {
 		return Ledger{}
@@ -60,7 +62,8 @@ func ParseLedger(data []byte) (ledger Ledger) {
 	return ledger
 }
 
-// For returns the ledger of a subscription that now reads the given queue.
+// For returns the ledger to use now that the subscription reads queue. If the queue has changed, the ledger starts
+// over.
 func (l Ledger) For(queue string) Ledger {
 	if l.Queue != queue {
 		return Ledger{Queue: queue}
@@ -68,13 +71,13 @@ func (l Ledger) For(queue string) Ledger {
 	return l
 }
 
-// Finish holds the facts about a subscription without open jobs. They concern the leftovers of its ledger, and the
+// Finish holds the facts about a subscription that has no open jobs. They cover the leftovers in its ledger and the
 // items after [Ledger.Through].
 type Finish struct {
 	Rules   inbox.Rules
 	Newest  int64         // the highest id in the queue
 	Done    int64         // how many of the items are acked
-	Leases  []inbox.Lease // those on the others, ascending
+	Leases  []inbox.Lease // the leases on the remaining items, in ascending order
 	IsBound bool          // there were too many items to read them all
 	HeldUp  int64
 	Now     int64
@@ -86,7 +89,7 @@ type Outcome uint8
 // The values of Outcome.
 const (
 	NothingNew Outcome = iota // the ledger is unchanged
-	Counted                   // its job is left to the next report
+	Counted                   // the job will be included in the next report
 	Reported                  // the ledger has a new report
 )
 

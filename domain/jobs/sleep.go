@@ -19,12 +19,13 @@ func HasSlept(byWallClock, byMonotonicClock time.Duration) bool {
 	return byWallClock-byMonotonicClock > time.Second
 }
 
-// TimeToRenew returns how long a process may try to renew a lease after it was suspended past that lease's expiry. left
-// is the time that remained on the lease when it was stored.
+// TimeToRenew returns how long a process may keep trying to renew a lease that expired while the process was suspended.
+// left is the time that remained on the lease when it was stored.
 func TimeToRenew(left time.Duration) time.Duration { return min(left/2, 5*time.Second) }
 
-// Revived returns the stored lease of an item whose handler has never been told to stop. If that is the worker's own
-// lease and has merely expired, it is reinstated for length seconds (LIB-3.2).
+// Revived returns the lease to use for an item whose handler was never told to stop. If the stored lease is the
+// worker's own and has merely expired, it is reinstated for length seconds. Otherwise it is returned unchanged
+// (LIB-3.2).
 func Revived(stored, own inbox.Lease, length, now int64) inbox.Lease {
 	if stored.Continues(own) && !stored.Parked && !stored.Live(now) {
 		stored.Granted, stored.Until = min(stored.Granted, now), now+length

@@ -2,9 +2,9 @@ package jobs
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// IsSuspect reports whether the item of an expired lease may be crashing its workers, which is the case if the lease
-// expired during a retry without being released. A first attempt does not count, so that the jobs of a process that was
-// killed once restart together (LIB-17).
+// IsSuspect reports whether the item of an expired lease may be crashing its workers. An item is suspect if its lease
+// expired during a retry without being released. First attempts do not count, so that when a process is killed only
+// once, its jobs can all restart together (LIB-17).
 func IsSuspect(ended inbox.Lease) bool { return ended.Owner != "" && ended.Attempts >= 2 }
 
 // LimitSuspects filters expired leases, preserving their order. Of the suspects that have attempts left, it keeps only

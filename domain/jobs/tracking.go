@@ -11,7 +11,7 @@ import (
 // It uses only what is stored: no record says that a pull has printed an item, or what an earlier filter
 // made of it.
 
-// State names the processing state of an item.
+// State is the processing state of an item.
 type State string
 
 // The values of State. The first five have the same meaning as the library's job states (LIB-11).
@@ -21,15 +21,15 @@ const (
 	Retrying    State = "retrying"
 	Done        State = "done"
 	Dead        State = "dead"
-	Passed      State = "passed"       // every reader's position is past it, and its pull would have left no record
-	Skipped     State = "skipped"      // the position is past it, although it has never been leased
+	Passed      State = "passed"       // all readers are past it, and a pull would have left no record
+	Skipped     State = "skipped"      // the position is past it, but it was never leased
 	Rejected    State = "rejected"     // rejected by the current filter
 	FilterError State = "filter_error" // the current filter fails on it
 	Expired     State = "expired"
 	Broken      State = "broken" // the subscription's rules cannot be used
 )
 
-// Word returns the state as it is displayed to users. "Passed" would be read as the result of a build.
+// Word returns the label that users see for the state. It avoids "passed", which could be mistaken for a build result.
 func (s State) Word() string {
 	if s == Passed {
 		return "moved past"
@@ -37,8 +37,8 @@ func (s State) Word() string {
 	return strings.ReplaceAll(string(s), "_", " ")
 }
 
-// OfJob returns the library's name for the state (LIB-11.1). The library uses one name for all items that no worker
-// will receive.
+// OfJob returns the library's name for the state (LIB-11.1). The library uses a single name for all items that no
+// worker will receive.
 func (s State) OfJob() string {
 	switch s {
 	case Done, Dead, Running, Retrying, Waiting:
@@ -62,40 +62,48 @@ type Facts struct {
 	Ack          *inbox.Ack    // nil if there is none
 	Lease        *inbox.Lease  // nil if there is none
 	History      inbox.History // the item's failures in this subscription
-	KeyHolder    int64         // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
-	Filter       FilterOutcome
-	Now          int64
+	// KeyHolder is the job that holds the item's key, which may be the item itself. It is 0 unless the subscription
+	// uses order by key.
+	KeyHolder int64
+	Filter    FilterOutcome
+	Now       int64
 }
 
-// Delivery is the state of an item in one subscription. Commands print it as JSON.
+// Delivery is the state of an item in one subscription. Commands print it in their JSON output.
 type Delivery struct {
-	Subscription string   `json:"subscription"`
-	State        State    `json:"state"`
-	IsJob        bool     `json:"-"`               // the subscription leases its items
-	CanRetry     bool     `json:"-"`               // it is dead, and would be delivered if it were unparked
-	Owner        string   `json:"owner,omitempty"` // who acked it, or held its last lease
-	At           int64    `json:"at,omitempty"`    // when it was acked, leased, released or parked
-	Until        int64    `json:"until,omitempty"` // when its lease expires or its retry backoff ends
-	Attempts     int64    `json:"attempts,omitempty"`
-	Note         string   `json:"note,omitempty"`
-	Error        string   `json:"error,omitempty"`     // error from its last attempt, the filter or the rules
-	Filter       string   `json:"filter,omitempty"`    // if it rejects the item or fails on it
-	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
-	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
-	Behind       int64    `json:"behind,omitempty"`    // the job with the same key that it is waiting for
-	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
-	Explanation  string   `json:"explanation"`         // for display; omits Note and Error
+	Subscription string `json:"subscription"`
+	State        State  `json:"state"`
+	IsJob        bool   `json:"-"`               // the subscription leases its items
+	CanRetry     bool   `json:"-"`               // it is dead, and would be delivered if it were unparked
+	Owner        string `json:"owner,omitempty"` // who acked it, or held its last lease
+	At           int64  `json:"at,omitempty"`    // when it was acked, leased, released or parked
+	Until        int64  `json:"until,omitempty"` // when its lease expires or its retry backoff ends
+	Attempts     int64  `json:"attempts,omitempty"`
+	Note         string `json:"note,omitempty"`
+	Error        string `json:"error,omitempty"` // error from its last attempt, the filter or the rules
+	// Filter is the subscription's filter. It is set only if the filter rejects the item or fails on it.
+	Filter   string   `json:"filter,omitempty"`
+	PassedBy []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
+	WaitsFor []string `json:"waits_for,omitempty"` // the other subscribers
+	Behind   int64    `json:"behind,omitempty"`    // the job with the same key that it is waiting for
+	// Resume is the command that reopens the conversation from a runner's last attempt.
+	Resume      string `json:"resume,omitempty"`
+	Explanation string `json:"explanation"` // for display; omits Note and Error
 
-	RetryingSince    int64  `json:"retrying_since,omitempty"` // while it is retrying, the time of its round's first failure
-	Postponed        string `json:"postponed,omitempty"`      // the handler's reason, while it is postponed
-	PostponedAgainAt int64  `json:"-"`                        // while it is postponed, the time of the last of several postponements in a row; otherwise 0
+	// RetryingSince is the time of the first failure in the current round. It is set only while the job is retrying.
+	RetryingSince int64  `json:"retrying_since,omitempty"`
+	Postponed     string `json:"postponed,omitempty"` // the handler's reason, while it is postponed
+	// PostponedAgainAt is the time of the latest postponement if the job is currently postponed and has been postponed
+	// several times in a row. Otherwise it is 0.
+	PostponedAgainAt int64 `json:"-"`
 
-	Round    int64 `json:"-"` // starts at 1; increases when the job starts over after a failure
-	Failures int64 `json:"-"` // in all rounds; consecutive postponements count once
+	Round int64 `json:"-"` // starts at 1; increases when the job starts over after a failure
+	// Failures counts the failures in all rounds. Consecutive postponements count as one.
+	Failures int64 `json:"-"`
 }
 
-// NeedsFilter reports whether the state depends on the filter, which has no effect on an item that has an ack or a
-// lease.
+// NeedsFilter reports whether the item's state depends on the filter. The filter has no effect on an item that has an
+// ack or a lease.
 func (f Facts) NeedsFilter() bool {
 	return f.Ack == nil && f.Lease == nil && f.Subscription.Rules.Filter != ""
 }
@@ -131,8 +139,8 @@ func (f Facts) State() State {
 	return Waiting
 }
 
-// IsUnread reports whether the item counts as unread: a pull could deliver it now, if its key were free and the
-// subscription's rules worked (VIEW-9.5).
+// IsUnread reports whether the item counts as unread, meaning that a pull could deliver it now if its key were free and
+// the subscription's rules were usable (VIEW-9.5).
 func (f Facts) IsUnread() bool {
 	switch f.State() {
 	case Waiting, Broken, FilterError:
@@ -150,8 +158,8 @@ func (f Facts) ExpiresBeforeRetry() bool {
 	return f.Lease != nil && (state == Expired || state == Retrying && f.Item.Expired(f.Lease.Until))
 }
 
-// MaySupersede reports whether pulls under these rules may skip some unread items in favor of newer ones, so that the
-// given count is only an upper bound (VIEW-9.8).
+// MaySupersede reports whether pulls under these rules may skip some unread items in favor of newer ones, which makes
+// the unread count only an upper bound (VIEW-9.8).
 func MaySupersede(rules inbox.Rules, unread int64) bool {
 	switch rules.Select {
 	case inbox.Latest:
@@ -167,7 +175,8 @@ func GrantsLeases(rules inbox.Rules) bool {
 	return rules.Share == inbox.One && rules.Consume == inbox.OnAck
 }
 
-// TracksWork reports whether a subscription's items are jobs: they go to one reader, or need an ack.
+// TracksWork reports whether a subscription's items are treated as jobs, because each one goes to a single reader or
+// requires an ack.
 func TracksWork(sub inbox.Subscription) bool {
 	return sub.Rules.Share == inbox.One || sub.Rules.Consume == inbox.OnAck
 }
@@ -196,7 +205,7 @@ func (f Facts) subscribers() (passed, others []string) {
 	return passed, others
 }
 
-// Delivery returns the state with its details.
+// Delivery returns the item's state together with the supporting details.
 func (f Facts) Delivery() Delivery {
 	d := Delivery{Subscription: f.Subscription.Name, State: f.State()}
 	if l := f.Lease; l != nil && inbox.HasBegun(*l) {
@@ -276,7 +285,7 @@ type Trial struct {
 	Truncated bool `json:"truncated,omitempty"` // Text contains only the start of the payload
 }
 
-// The results of a Trial whose item a pull would deliver.
+// The values of Trial.Result for an item that a pull would deliver.
 const (
 	Match         = "match"
 	TemplateError = "template_error"

@@ -13,13 +13,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// The size limits of a prompt's text and model (OUT-1).
+// Size limits for a prompt's text and model (OUT-1).
 const (
 	MaxTextBytes  = 100 << 10
 	MaxModelBytes = 16 << 10
 )
 
-// Acceptance is a prompt that a client asks the outbox to accept.
+// Acceptance is a client's request to add a prompt to the outbox.
 type Acceptance struct {
 	ID              string // the id for the new entry
 	Lane            Lane
@@ -83,8 +83,8 @@ func compactJSON(model json.RawMessage) []byte {
 	return b.Bytes()
 }
 
-// Dedupe records that a client message id has been used in a lane, so that a repeated Accept stores
-// nothing. It outlives its entry.
+// Dedupe records that a client message id has been used in a lane, so that a repeated Accept stores nothing. The record
+// remains after its entry is deleted.
 type Dedupe struct {
 	Lane            Lane
 	ClientMessageID string
@@ -95,8 +95,8 @@ type Dedupe struct {
 	EndedAt         time.Time // when the entry was delivered or dismissed; zero while it exists
 }
 
-// EndTime returns the EndedAt for an entry that is delivered or dismissed now. It is never before the acceptance time,
-// so that setting the clock back does not shorten the lifetime of the dedupe record (OUT-1.6).
+// EndTime returns the value of [Dedupe.EndedAt] for an entry that is delivered or dismissed now. It is never before the
+// acceptance time, so that setting the clock back does not shorten the lifetime of the dedupe record (OUT-1.6).
 func (e Entry) EndTime(now time.Time) time.Time {
 	if now.Before(e.AcceptedAt) {
 		return e.AcceptedAt
@@ -104,8 +104,8 @@ func (e Entry) EndTime(now time.Time) time.Time {
 	return now
 }
 
-// Expired reports whether a dedupe record's id may be used again: its entry is gone, and it was accepted at
-// least DedupeTTL ago (OUT-1).
+// Expired reports whether a dedupe record's id may be reused. This is the case once its entry is gone and at least
+// DedupeTTL has passed since the entry was accepted (OUT-1).
 func (c Config) Expired(d Dedupe, now time.Time) bool {
 	return d.Final != "" && !now.Before(d.AcceptedAt.Add(c.DedupeTTL))
 }
@@ -125,10 +125,10 @@ type Facts struct {
 	Hold   *Hold   // nil unless the workspace is parked
 }
 
-// Duplicate is the error for a client message id that was accepted before.
+// Duplicate is the error returned for a client message id that has already been accepted.
 type Duplicate struct { //nolint:errname // the name is the contract of those who embed an outbox
 	AcceptedID  string // id of the accepted entry
-	State       string // a status, StatusDelivered or StatusDismissed
+	State       string // the entry's status, or StatusDelivered or StatusDismissed
 	BodyDiffers bool   // the text or the model is different
 }
 
@@ -140,9 +140,8 @@ func (d *Duplicate) Error() string {
 	return text
 }
 
-// Admit decides whether to accept a prompt that has passed Check, and returns the new entry. The
-// error is a *Duplicate if the client message id is known, and otherwise ErrCapped if the lane is
-// full (OUT-1).
+// Admit decides whether to accept a prompt that has passed Check, and returns the new entry. It returns a *Duplicate
+// error if the client message id is already known. Otherwise it returns ErrCapped if the lane is full (OUT-1).
 //
 // c must come from [Config.Complete] or [DefaultConfig]. With a Cap of 0, even an empty lane is full.
 func (c Config) Admit(a Acceptance, facts Facts, now time.Time) (Entry, error) {

@@ -17,14 +17,14 @@ func (e Entry) withNextAttemptNo() Entry {
 	return e
 }
 
-// Earlier checks whether the receiver accepted an earlier attempt to send the entry. In an entry stored by a release
-// before 1d0d1505, the attempt number advanced even while the receiver was unavailable, and the receiver may have
-// admitted any of those attempts (OUT-14.5). Earlier calls ask to query the ledger about each such number. It makes no
-// query if the counted failures explain all the numbers used.
+// Earlier checks whether the receiver accepted an earlier attempt to send the entry. Releases before commit 1d0d1505
+// advanced the attempt number even while the receiver was unavailable, so the receiver may have admitted any of those
+// attempts (OUT-14.5). Earlier calls ask to query the ledger about each such number. It makes no queries if the
+// recorded failures account for all the numbers used.
 //
-// It stops at the first answer that makes another send unsafe, and returns it with an outcome: Delivered if the attempt
-// was admitted, PriorPending if the receiver has not decided yet, or TransientOutcome if the query failed. If there is
-// no such answer, the outcome is Definitive.
+// Earlier stops at the first answer that makes another send unsafe, and returns that answer with an outcome: Delivered
+// if the attempt was admitted, PriorPending if the receiver has not decided yet, or TransientOutcome if the query
+// failed. If there is no such answer, the outcome is Definitive.
 func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
 	usedUp := max(e.FailedNo, e.AttemptNo-1)
 	failuresExplainAll := usedUp <= e.Attempts

@@ -7,13 +7,15 @@ import (
 	"time"
 )
 
-// A check is an additional verification of an entry that the worker gave up on with an unknown outcome. Its time is
-// stored in NextAttemptAt, and the entry stays in error unless the check resolves it (OUT-14.8).
+// If a worker gives up on an entry whose outcome is unknown, it verifies the entry again from time to time. Each of
+// these later verifications is called a check. The time of the next check is stored in NextAttemptAt, and the entry
+// stays in error unless a check resolves it (OUT-14.8).
 const (
-	// CheckPeriod is how long after its last attempt a worker may resume an entry that it has given up on. After that,
-	// the session has moved on, and an idempotent receiver may have forgotten the entry's id.
+	// CheckPeriod is how long after an entry's last attempt a worker may still resume it after giving up. By the end of
+	// this period, the session has moved on, and an idempotent receiver may have forgotten the entry's id.
 	CheckPeriod = 7 * 24 * time.Hour
-	// LongestCheckDelay is longer than any backoff. A check scheduled further ahead was stored with an incorrect clock.
+	// LongestCheckDelay is longer than any backoff. A check that is scheduled further ahead must have been stored while
+	// the clock was wrong.
 	LongestCheckDelay = 24 * time.Hour
 
 	pausesPerAge     = 10              // a pause is a tenth of the entry's age
@@ -26,7 +28,7 @@ func (e Entry) age(now time.Time) time.Duration {
 	return min(now.Sub(e.LastAttemptAt), now.Sub(e.AcceptedAt))
 }
 
-// Stale reports whether the entry has been given up on and is so old that only a command may resume it (OUT-14.10).
+// Stale reports whether the entry is in error and is so old that only a command may resume it (OUT-14.10).
 func (e Entry) Stale(now time.Time) bool { return e.Status == StatusError && e.age(now) > CheckPeriod }
 
 // isGivenUpInDoubt reports whether the entry is in error, and the receiver may have it.
@@ -35,16 +37,17 @@ func (e Entry) isGivenUpInDoubt() bool { return e.Status == StatusError && e.Unk
 // AwaitsCheck reports whether the entry is still eligible for a check at now, provided that its route can check it.
 func (e Entry) AwaitsCheck(now time.Time) bool { return e.isGivenUpInDoubt() && !e.Stale(now) }
 
-// CheckDue reports whether the route can check an entry and the check is due. An entry without a check time, as stored
-// by earlier releases, is due.
+// CheckDue reports whether the route can check an entry and the check is due. Earlier releases stored no check time, so
+// an entry without one is due.
 func (p Policy) CheckDue(e Entry, now time.Time) bool {
 	wait := e.NextAttemptAt.Sub(now)
 	timeHasCome := wait <= 0 || wait > LongestCheckDelay
 	return p.canResolveUnknown() && e.AwaitsCheck(now) && timeHasCome
 }
 
-// ChooseCheck is like [Policy.Choose], for a lane in which nothing else is due. It returns the entry whose check has
-// been due longest. That check is a send if the route is idempotent and its order permits one.
+// ChooseCheck is like [Policy.Choose], but for a lane in which nothing else is due. It returns the entry whose check
+// has been due the longest. If the route is idempotent and its order allows it, the check is performed by sending the
+// entry again.
 func (p Policy) ChooseCheck(entries []Entry, order Order, now time.Time) (Entry, Action) {
 	chosen := -1
 	for i, e := range entries {
@@ -74,8 +77,8 @@ func (p Policy) onCheckBegun(e Entry, ev CheckBegun, now time.Time) (Entry, Effe
 	return p.withNextCheck(e.withReceiver(ev.Receiver), now), Store, nil
 }
 
-// InCheck returns an entry in error as a receiver or a verifier sees it during a check: like any other whose last send
-// is repeated or verified. The result must not be stored.
+// InCheck returns an entry that is in error in the form that a receiver or verifier sees during a check. In that form,
+// it looks like any other entry that is being resent or verified. Do not store the result.
 func (e Entry) InCheck(action Action) Entry {
 	e.Status, e.Reason, e.NextAttemptAt = StatusVerifying, "", time.Time{}
 	if action == StartSend {
@@ -122,8 +125,9 @@ func (p Policy) withNextCheck(e Entry, now time.Time) Entry {
 	return e
 }
 
-// ShareCheckTime returns the entries to store when Next has scheduled a check for e, with e first. The entries of a
-// lane that are waiting for a check share the earliest of their times, so that they are checked and resent in order.
+// ShareCheckTime returns the entries to store after [Policy.Next] has scheduled a check for e. The result begins with
+// e. All entries in a lane that are waiting for a check are given the earliest of their check times, so that they are
+// checked and resent in order.
 func (p Policy) ShareCheckTime(e Entry, lane []Entry, now time.Time) []Entry {
 	sharing, earliest := []Entry{e}, e.NextAttemptAt
 	for _, other := range lane {

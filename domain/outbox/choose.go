@@ -19,7 +19,7 @@ const (
 	OrderTurns  Order = "turns"
 )
 
-// IsStrict reports whether the order makes all entries of a lane wait for the first.
+// IsStrict reports whether the order makes all entries of a lane wait for the first one.
 func (o Order) IsStrict() bool { return o == OrderStrict || o == OrderTurns }
 
 // Action is what a worker does next in a lane.
@@ -32,12 +32,13 @@ const (
 	Verify                  // check whether the last send arrived
 )
 
-// Choose returns the next action in a lane at now, and the entry that it applies to (OUT-2, OUT-3). The entries must be
-// the lane's, in the order they were accepted. Unreadable entries are never due. If the action is Rest, the returned
-// entry is empty.
+// Choose returns the next action in a lane at now, along with the entry that it applies to (OUT-2, OUT-3). entries must
+// hold the lane's entries in the order they were accepted. Unreadable entries are never due. If the action is Rest, the
+// returned entry is empty.
 //
-// A send waits for any verification that its text could mislead, even in strict order, so if any entry in the lane is
-// unresolved, all entries must include their Text.
+// A verifier could mistake a new prompt for an earlier one with the same text, so a send waits until any such prompt
+// has been verified, even in strict order. If any entry in the lane is unresolved, every entry must therefore include
+// its Text.
 func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Action) {
 	for candidates := entries; ; {
 		e, action := p.firstDue(candidates, order, now)

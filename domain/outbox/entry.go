@@ -19,14 +19,14 @@ const (
 	StatusParked     = "parked"     // its workspace is parked
 )
 
-// The final statuses. The entry itself is deleted, so they appear in its Dedupe record and in a
-// Duplicate.
+// The final statuses. An entry is deleted when it reaches one of them, so they appear in its Dedupe record and in a
+// Duplicate error.
 const (
 	StatusDelivered = "delivered"
 	StatusDismissed = "dismissed"
 )
 
-// StatusUnreadable is the status with which a damaged row is listed (OUT-12).
+// StatusUnreadable is the status shown for a damaged row in listings (OUT-12).
 const StatusUnreadable = "unreadable"
 
 // The values of Entry.Reason for an entry in error.
@@ -38,8 +38,8 @@ const (
 	ReasonNoVerifier   = "no verifier"  // there is no way to check whether the last send arrived
 )
 
-// Entry is an accepted prompt with its delivery state. Times are in UTC and truncated to
-// milliseconds. A zero time means none.
+// Entry is an accepted prompt with its delivery state. Times are in UTC and truncated to milliseconds. A zero time
+// means that the field is not set.
 type Entry struct {
 	ID              string          `json:"id"` // ob_ followed by a version 7 UUID
 	WorkspaceID     string          `json:"workspaceID"`
@@ -50,46 +50,55 @@ type Entry struct {
 	Model           json.RawMessage `json:"model,omitempty"`
 	AcceptedAt      time.Time       `json:"acceptedAt"`
 
-	Status         string    `json:"status"`
-	Reason         string    `json:"reason,omitempty"`         // why it is parked or in error; see also WithNotes
-	LastError      string    `json:"lastError,omitempty"`      // at most MaxErrorBytes, in one line; see also WithNotes
-	Unknown        bool      `json:"unknown,omitempty"`        // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
+	Status string `json:"status"`
+	Reason string `json:"reason,omitempty"` // why it is parked or in error; see also WithNotes
+	// LastError is a single line of at most MaxErrorBytes. See also [Entry.WithNotes].
+	LastError string `json:"lastError,omitempty"`
+	// Unknown indicates that the last send may or may not have arrived. It is set on a pending entry only after a
+	// restore or a failover.
+	Unknown        bool      `json:"unknown,omitempty"`
 	Attempts       int       `json:"attempts"`                 // failed sends since the last retry
 	AttemptNo      int       `json:"attemptNo"`                // the number of the last send; never decreases
 	FailedNo       int       `json:"failedNo,omitempty"`       // number of the last send that definitely failed
 	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`   // when the last attempt began
 	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
 	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
-	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent, verified or checked before this time; zero means now
-	PriorSince     time.Time `json:"priorSince,omitzero"`      // when an earlier attempt became pending at the receiver
-	Deliverer      string    `json:"deliverer,omitempty"`      // the Kind of the last send's deliverer
-	PeerID         string    `json:"peerID,omitempty"`         // identifies the last send at the receiver, such as a message id or a process id
+	// NextAttemptAt is the earliest time at which the entry is sent, verified or checked. Zero means immediately.
+	NextAttemptAt time.Time `json:"nextAttemptAt,omitzero"`
+	PriorSince    time.Time `json:"priorSince,omitzero"` // when an earlier attempt became pending at the receiver
+	Deliverer     string    `json:"deliverer,omitempty"` // the Kind of the last send's deliverer
+	// PeerID identifies the last send at the receiver, for example by a message id or a process id.
+	PeerID string `json:"peerID,omitempty"`
 
-	// TurnWaitSince is when a worker first found the entry's session in the turn that the entry waits for. While it is
-	// set, NextAttemptAt is when a worker last found the session busy, which keeps the entry due (OUT-23.3).
+	// TurnWaitSince is when a worker first found the session's agent busy with the turn that this entry is waiting for.
+	// While it is set, NextAttemptAt holds the last time a worker found the session busy, so the entry remains due
+	// (OUT-23.3).
 	TurnWaitSince time.Time `json:"-"`
-	// SameTextSent indicates that another prompt with the same text was sent while this one was unresolved. Finding the
-	// text at the receiver then proves nothing (OUT-19.5).
+	// SameTextSent indicates that another prompt with the same text was sent while this one was unresolved. In that
+	// case, finding the text at the receiver does not prove that this prompt arrived (OUT-19.5).
 	SameTextSent bool `json:"-"`
 	// Receiver identifies where the last send went, and is empty if that is unknown. It is a hash, because an
 	// address may contain a secret (OUT-16.12).
 	Receiver string `json:"-"`
 
-	// ParkedFrom is the status to which a parked entry returns when it is unparked. The result of a
-	// send that was still running can change it, even to StatusError. ParkedError is LastError as
-	// it was when the entry was parked.
+	// ParkedFrom is the status to which a parked entry returns when it is unparked. If a send was still running when
+	// the entry was parked, its result can change this status, even to StatusError. ParkedError holds the value that
+	// LastError had when the entry was parked.
 	ParkedFrom  string `json:"parkedFrom,omitempty"`
 	ParkedError string `json:"parkedError,omitempty"`
 
 	// These fields are computed for listings and never stored (OUT-9, OUT-2).
 	BlockedByInFlight bool          `json:"blockedByInFlight,omitempty"`
 	InFlightFor       time.Duration `json:"inFlightFor,omitempty"`
-	StaleLease        bool          `json:"staleLease,omitempty"`      // the lane's lease expired and no worker has taken over
-	BlockedBy         string        `json:"blockedBy,omitempty"`       // id of the lane's first entry in strict order, or of an identical prompt that is verified first
-	WorkspaceParked   bool          `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
+	// StaleLease indicates that the lane's lease has expired and no worker has taken over.
+	StaleLease bool `json:"staleLease,omitempty"`
+	// BlockedBy is the id of the entry that this one is waiting for: the lane's first entry in strict order, or an
+	// identical prompt that must be verified first.
+	BlockedBy       string `json:"blockedBy,omitempty"`
+	WorkspaceParked bool   `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
 
-	// These fields are for stores. SendToken is the token of the send's lease while a send runs, and empty otherwise.
-	// Version counts the changes to the row. Seq is the entry's position in the order of acceptance.
+	// These fields are for use by stores. SendToken holds the lease token while a send is running, and is empty
+	// otherwise. Version counts the changes to the row. Seq is the entry's position in the order of acceptance.
 	SendToken string `json:"-"`
 	Version   int64  `json:"-"`
 	Seq       int64  `json:"-"`
@@ -154,8 +163,8 @@ func (e Entry) Readable() Entry {
 	return e
 }
 
-// Stage returns the entry's status as if its workspace were not parked. For a parked entry that is
-// ParkedFrom, and for any other it is Status.
+// Stage returns the entry's status as if its workspace were not parked. This is ParkedFrom for a parked entry, and
+// Status for any other.
 func (e Entry) Stage() string {
 	if e.Status == StatusParked {
 		return e.ParkedFrom
@@ -167,15 +176,15 @@ func (e Entry) Stage() string {
 // It is always false for an unreadable entry, whose token would otherwise block the lane forever.
 func (e Entry) Sending() bool { return e.SendToken != "" && e.Status != StatusUnreadable }
 
-// Interrupted reports whether the entry has a send whose outcome is not stored yet. If the entry's
-// lane has no lease, the send's worker is gone, and the event [Recovered] must be applied. It is
-// false for a parked entry, which is recovered after it is unparked.
+// Interrupted reports whether the entry has a send whose outcome is not stored yet. If the entry's lane also has no
+// lease, the worker that started the send is gone, and the [Recovered] event must be applied. Interrupted returns false
+// for a parked entry, which is recovered after it is unparked.
 func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }
 
-// Waits reports whether the entry will be sent or verified once NextAttemptAt is reached. For an entry in error, that
-// is the time of its next check; see [Entry.AwaitsCheck].
+// Waits reports whether the entry will be sent or verified once NextAttemptAt is reached. For an entry in error,
+// NextAttemptAt is instead the time of its next check; see [Entry.AwaitsCheck].
 func (e Entry) Waits() bool {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:
@@ -194,8 +203,8 @@ func (e Entry) inDoubt() bool {
 // standby that has been promoted. It may have been sent after that copy was made.
 func (e Entry) fromBackup() bool { return e.Unknown && e.Stage() == StatusPending }
 
-// Due reports whether the entry is waiting and its NextAttemptAt has been reached. A time further away than
-// LongestDelay must have been stored with an incorrect clock, so such an entry is due too.
+// Due reports whether the entry is waiting and its NextAttemptAt has been reached. An entry is also due if that time is
+// more than LongestDelay in the future, because it must have been stored while the clock was wrong.
 func (c Config) Due(e Entry, now time.Time) bool {
 	if !e.Waits() {
 		return false

@@ -2,14 +2,14 @@ package outbox
 
 import "time"
 
-// Event is an input of [Policy.Next]: something that happens to an entry.
+// Event is an input to [Policy.Next]: something that happens to an entry.
 type Event interface{ event() }
 
 // The event types.
 type (
-	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may also repeat an
-	// attempt that was still pending at the receiver or, if the receiver ignores duplicates, an attempt with an unknown
-	// outcome.
+	// StageOut marks the start of a send. The entry must be due, and is usually pending. However, the send may also
+	// repeat an attempt that was still pending at the receiver or, if the receiver ignores duplicates, an attempt with
+	// an unknown outcome.
 	//
 	// Token must not be empty, even if there is only one worker, because it is what marks the entry as being sent.
 	// Without it, the send's outcome is rejected as [Late], and the prompt is sent again.
@@ -19,7 +19,7 @@ type (
 		PeerID    string // identifies this send at the receiver
 		Receiver  string // the route's name for the receiver, such as its address; may be empty
 	}
-	// Settled is the end of a send, with its outcome.
+	// Settled marks the end of a send and carries its outcome.
 	Settled struct {
 		Token     string // token of the send's lease
 		AttemptNo int    // number of the send
@@ -30,13 +30,13 @@ type (
 	}
 	// Recovered reports that a send was interrupted because its worker died.
 	Recovered struct{}
-	// CheckBegun is the start of a check on an entry in error, as chosen by [Policy.ChooseCheck]. The check ends with
-	// Verified or, if it is a send that succeeded, with Settled.
+	// CheckBegun marks the start of a check on an entry in error, as chosen by [Policy.ChooseCheck]. The check ends
+	// with Verified or, if it is a send that succeeded, with Settled.
 	CheckBegun struct {
 		Deliverer string // kind of the deliverer; empty if the check is not a send
 		Receiver  string // as in StageOut; also empty if the check is not a send
 	}
-	// Verified is the end of a verification or a check, or the finding that the route has no verifier.
+	// Verified marks the end of a verification or a check, or reports that the route has no verifier.
 	Verified struct {
 		Verdict    Verdict
 		Err        string
@@ -46,15 +46,15 @@ type (
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}
-	// Retried is a person's request to send an entry in error again. Without Resend, it is rejected with
-	// NeedsConfirmation if the outcome is unknown and nothing can verify it.
+	// Retried is a person's request to retry an entry that is in error. Unless Resend is set, the request is rejected
+	// with NeedsConfirmation if the outcome is unknown and nothing can verify it.
 	Retried struct {
 		Resend bool // send it even if its outcome is unknown
 	}
-	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, which is a
-	// recheck of such entries.
+	// Swept carries the ledger's answers about an entry in error. It is produced by a sweep, the periodic pass in which
+	// a worker reexamines such entries.
 	Swept struct{ Ledger Ledger }
-	// Reached is a sweep's request to verify an entry in error again, because its receiver is reachable.
+	// Reached reports that a sweep found the receiver reachable, so an entry in error should be verified again.
 	Reached struct{}
 	// Parked reports that a person has parked the entry's workspace.
 	Parked struct{ Reason string }
@@ -76,9 +76,9 @@ func (Unparked) event()   {}
 // Effect is what the worker must do after a transition.
 type Effect uint8
 
-// The values of Effect. For Probe, the worker queries the ledger about the attempts FailedNo and
-// FailedNo + 1 of the returned entry. It then applies the same event to the stored entry again,
-// with the answers in the event's Ledger field.
+// The values of Effect. For Probe, the worker queries the ledger about two attempts, numbered FailedNo and FailedNo + 1
+// in the returned entry. It then applies the same event to the stored entry again, with the answers in the event's
+// Ledger field.
 const (
 	Store  Effect = iota // store the entry
 	Probe                // store nothing yet, and query the ledger
@@ -112,7 +112,8 @@ func (r Refusal) Error() string {
 	return "refused"
 }
 
-// Policy is what transitions depend on besides the entry: the configuration, and the capabilities of the entry's route.
+// Policy holds everything other than the entry that a transition depends on: the configuration and the capabilities of
+// the entry's route.
 type Policy struct {
 	Config     Config // with all defaults filled in
 	Verifiable bool   // there is a verifier

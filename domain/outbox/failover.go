@@ -20,21 +20,23 @@ func (p Policy) CanPreventRepeats() bool { return p.Verifiable || p.Ledgered || 
 // isParkedByFailover reports whether an entry is parked because of a failover.
 func isParkedByFailover(e Entry) bool { return e.Status == StatusParked && e.Reason == ReasonFailover }
 
-// AwaitsFailoverDecision reports whether a store has parked an entry, and no worker has applied
-// [DecideAfterFailover] yet. Until then, the entry's NextAttemptAt is the time at which the store noticed the failover.
+// AwaitsFailoverDecision reports whether a store has parked the entry after a failover and no worker has applied
+// [DecideAfterFailover] to it yet. Until one does, the entry's NextAttemptAt holds the time at which the store detected
+// the failover.
 func AwaitsFailoverDecision(e Entry) bool { return isParkedByFailover(e) && !e.NextAttemptAt.IsZero() }
 
 // FailoverOutdates reports whether event is the verdict of a verification that began before a failover parked the
-// entry. It must be dropped: a forgotten send may still be running, and storing the entry would hide it from the worker
-// that it is waiting for.
+// entry. Such a verdict must be discarded, for two reasons. A send that the database no longer knows about may still be
+// running, and storing the entry would hide it from the worker that has yet to apply [DecideAfterFailover].
 func FailoverOutdates(e Entry, event Event) bool {
 	_, isVerdict := event.(Verified)
 	return isVerdict && AwaitsFailoverDecision(e)
 }
 
-// DecideAfterFailover returns the next state of an entry that awaits a worker. If its route cannot check it, it stays
-// parked for a person. Otherwise it is due after one lease duration, because a send whose lease was lost with the old
-// server may run for that long, and a verifier would not find it yet (OUT-19.7).
+// DecideAfterFailover returns the next state of an entry for which [AwaitsFailoverDecision] is true. If the route
+// cannot prevent a duplicate, the entry stays parked until a person decides what to do. Otherwise it becomes due after
+// one lease duration. The delay is needed because a send whose lease was lost with the old server may keep running for
+// that long, and a verifier would not find the prompt yet (OUT-19.7).
 func DecideAfterFailover(p Policy, e Entry) Entry {
 	e.TurnWaitSince = time.Time{}
 	if !p.CanPreventRepeats() {
@@ -46,8 +48,8 @@ func DecideAfterFailover(p Policy, e Entry) Entry {
 	return e
 }
 
-// FailedOverWorkspaces returns the sorted workspaces in which only a failover keeps prompts parked. HoldReasons holds
-// the reason of each workspace that is parked as a whole.
+// FailedOverWorkspaces returns, in sorted order, the workspaces in which prompts are parked solely because of a
+// failover. holdReasons maps each workspace that is parked as a whole to the reason it was parked.
 func FailedOverWorkspaces(entries []Entry, holdReasons map[string]string) (workspaces []string) {
 	for workspace, reason := range holdReasons {
 		if reason == ReasonFailover {
@@ -63,8 +65,8 @@ func FailedOverWorkspaces(entries []Entry, holdReasons map[string]string) (works
 	return slices.Compact(workspaces)
 }
 
-// MayUnparkAfterFailover reports whether a worker may unpark a workspace that release 0.4.0 parked. It waits for the
-// same reason as [DecideAfterFailover].
+// MayUnparkAfterFailover reports whether a worker may unpark a workspace that release 0.4.0 parked after a failover.
+// The worker must first wait one lease duration, for the reason given at [DecideAfterFailover].
 func MayUnparkAfterFailover(p Policy, hold Hold, now time.Time) bool {
 	leasesHaveEnded := !now.Before(hold.Since.Add(p.Config.LeaseTTL))
 	return hold.Reason == ReasonFailover && p.CanPreventRepeats() && leasesHaveEnded

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// FirstMissError explains the inconclusive verdict of a verifier that did not find a prompt but needs a second check to
-// declare it absent (OUT-15.13).
+// FirstMissError explains why a verdict is inconclusive when the verifier did not find the prompt but needs a second
+// check before declaring it absent (OUT-15.13).
 type FirstMissError struct {
 	Reason error
 	Gap    time.Duration // how long the second check must wait

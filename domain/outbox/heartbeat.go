@@ -6,21 +6,22 @@ import (
 	"time"
 )
 
-// The store keeps worker heartbeats among its figures, as Unix milliseconds (OUT-22.12).
+// The store records worker heartbeats in its figures (a set of named numbers), as Unix milliseconds (OUT-22.12).
 const (
-	// HeartbeatFigure is the name of the last heartbeat of any worker, even one that has since exited.
+	// HeartbeatFigure names the figure that holds the latest heartbeat from any worker, even one that has since exited.
 	HeartbeatFigure = "loop_ms"
 
 	exitFigure = "exit_ms"  // the last clean exit of any worker
 	slotPrefix = "running." // begins the name of each [HeartbeatSlot]
 )
 
-// HeartbeatSlots is the number of slots. It is fixed, so that killed workers leave nothing behind that must be deleted.
+// HeartbeatSlots is the number of heartbeat slots. The number is fixed so that killed workers leave nothing behind to
+// clean up.
 const HeartbeatSlots = 256
 
-// HeartbeatSlot is a figure that holds one worker's last heartbeat until it exits, so that its exit does not hide the
-// others. Each worker picks a slot at random. If two share one, the exit of one hides the other until the other's next
-// heartbeat.
+// HeartbeatSlot identifies the figure that holds one worker's latest heartbeat until that worker exits. Separate slots
+// keep the exit of one worker from hiding those that are still running. Each worker picks a slot at random. If two pick
+// the same slot and one exits, the other appears to have stopped until its next heartbeat.
 type HeartbeatSlot int
 
 func (s HeartbeatSlot) figure() string { return slotPrefix + strconv.Itoa(int(s)) }
@@ -35,8 +36,8 @@ func (s HeartbeatSlot) Exit(now time.Time) map[string]int64 {
 	return map[string]int64{exitFigure: now.UnixMilli(), s.figure(): 0}
 }
 
-// ReadHeartbeats returns the last heartbeat of the workers that have not exited, and the last exit. Each is zero if
-// there is none.
+// ReadHeartbeats returns the time of the latest heartbeat from a worker that has not exited, and the time of the latest
+// exit. Either time is zero if there is no such event.
 func ReadHeartbeats(figures map[string]int64) (seenAt, exitedAt time.Time) {
 	if figures[exitFigure] == 0 {
 		return timeOfFigure(figures[HeartbeatFigure]), time.Time{}

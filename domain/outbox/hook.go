@@ -13,25 +13,25 @@ type FailedHook struct {
 // MaxFailedHooks is the maximum number of failed hooks that a report reads, which bounds its cost (OUT-7.14).
 const MaxFailedHooks = 1000
 
-// HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed. The
-// delivered hook is the callback that runs after an entry was delivered, and the claim keeps other
-// workers from running it at the same time.
+// HookLength returns how long a worker's claim on a delivered hook lasts unless it is renewed. The delivered hook is
+// the callback that runs after an entry is delivered, and the claim prevents other workers from running it at the same
+// time.
 func (c Config) HookLength() time.Duration { return max(c.LeaseTTL, 2*c.BookkeepingTimeout) }
 
-// HookTakeoverDelay is how long another worker's claim on a hook must stay unchanged before this
-// worker may run the hook.
+// HookTakeoverDelay returns how long another worker's claim on a hook must stay unchanged before this worker may run
+// the hook.
 func (c Config) HookTakeoverDelay() time.Duration { return c.HookLength() / 3 }
 
-// LongestHookDelay is the furthest into the future that a worker with this Config can schedule a
-// failed hook, or extend a claim on one.
+// LongestHookDelay returns the furthest into the future that a worker with this Config can schedule a failed hook, or
+// extend a claim on one.
 func (c Config) LongestHookDelay() time.Duration { return max(c.MaxBackoff, c.HookLength()) }
 
 // HookDue reports whether an entry's delivered hook is due to run. owner is the worker that has claimed the hook, and
 // until is the end of that claim. If owner is empty, until is the time of the next run.
 //
-// If until is further away than a worker could have set it, the clock has been set back, and the hook also counts as
-// due. For an unclaimed hook, that bound is LongestHookDelay. For a claim it is at least LongestDelay, because the
-// owner may have a different Config.
+// The hook also counts as due if until is further in the future than any worker could have set it, which means that the
+// clock has been set back. For an unclaimed hook, the threshold is LongestHookDelay. For a claimed hook, it is at least
+// LongestDelay, because the owner may have a different Config.
 func (c Config) HookDue(owner string, until, now time.Time) bool {
 	longest := c.LongestHookDelay()
 	if owner != "" {
@@ -40,9 +40,9 @@ func (c Config) HookDue(owner string, until, now time.Time) bool {
 	return !until.After(now) || until.After(now.Add(longest))
 }
 
-// ObserveHook is like [Config.Observe], for the claim on an unfinished hook. It returns the updated observation. Free
-// reports whether the hook may be run: it is due, and no worker has renewed a claim on it for HookTakeoverDelay. Thus a
-// clock jump never lets two workers run it at once (OUT-7).
+// ObserveHook is like [Config.Observe], but for the claim on an unfinished hook. It returns the updated observation and
+// reports whether the hook may be run, which requires that it is due and that no worker has renewed a claim on it for
+// HookTakeoverDelay. This ensures that a clock jump never lets two workers run the hook at once (OUT-7).
 func (c Config) ObserveHook(before Observation, owner string, until, now time.Time, elapsed time.Duration) (after Observation, free bool) {
 	// A claim does not count its renewals, but each one changes until.
 	after = Observation{Token: owner, Renewals: until.UnixMilli(), Since: elapsed}

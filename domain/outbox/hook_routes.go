@@ -15,11 +15,12 @@ const (
 	hookRouteRenewal = time.Hour // how often a running worker stores its routes again
 )
 
-// HookRoutes are the routes of the workers that have a delivered hook. A worker without one leaves the hooks of those
-// workspaces for them (OUT-7.11). The keys are workspace patterns, and each value is the Unix time at which it expires.
+// HookRoutes holds the routes of the workers that have a delivered hook. In the workspaces that these routes match, a
+// worker without such a hook leaves the hook for one of them to run (OUT-7.11). Each key is a workspace pattern, and
+// its value is the Unix time at which the route expires.
 type HookRoutes map[string]int64
 
-// Match reports whether a worker with a hook serves a workspace.
+// Match reports whether the workspace is served by a worker that has a delivered hook.
 func (h HookRoutes) Match(workspace string, now time.Time) bool {
 	for pattern, expiry := range h {
 		if expiry > now.Unix() && MatchesWorkspace(pattern, workspace) {
@@ -29,22 +30,23 @@ func (h HookRoutes) Match(workspace string, now time.Time) bool {
 	return false
 }
 
-// Cover reports whether workers with a hook are known to serve every workspace that a pattern matches.
+// Cover reports whether every workspace that matches pattern is known to be served by a worker that has a delivered
+// hook.
 func (h HookRoutes) Cover(pattern string, now time.Time) bool {
 	isLive := func(pattern string) bool { return h[pattern] > now.Unix() }
 	isOneName := pattern != "" && WorkspacePrefix(pattern) == pattern
 	return isLive("") || isLive("*") || isLive(pattern) || isOneName && h.Match(pattern, now)
 }
 
-// NeedRenewal reports whether a worker with these patterns should store them. An expiry that is too far in the future
-// was stored with an incorrect clock.
+// NeedRenewal reports whether a worker with these patterns should store them again. It also returns true if an expiry
+// time is too far in the future, which means that it was stored while the clock was wrong.
 func (h HookRoutes) NeedRenewal(patterns []string, now time.Time) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		return now.Add(HookRouteLife).Sub(time.Unix(h[pattern], 0)).Abs() >= hookRouteRenewal
 	})
 }
 
-// Renew returns the routes with a full lifetime for each of the patterns and with expired routes removed.
+// Renew returns a copy of h in which each of the patterns has a full lifetime and expired routes are removed.
 func (h HookRoutes) Renew(patterns []string, now time.Time) HookRoutes {
 	next := HookRoutes{}
 	maps.Copy(next, h)
@@ -55,8 +57,8 @@ func (h HookRoutes) Renew(patterns []string, now time.Time) HookRoutes {
 	return next
 }
 
-// MatchesWorkspace reports whether a route's glob pattern matches a workspace. An empty pattern matches all. Unlike in
-// path.Match, a slash has no special meaning.
+// MatchesWorkspace reports whether a route's glob pattern matches a workspace. An empty pattern matches every
+// workspace. Unlike in path.Match, a slash has no special meaning.
 func MatchesWorkspace(pattern, workspace string) bool {
 	if pattern == "" {
 		return true

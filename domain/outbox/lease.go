@@ -21,16 +21,16 @@ func (l Lease) Expired(now time.Time) bool {
 	return !now.Before(l.Until) || l.Until.Sub(now) > l.Length
 }
 
-// Observation is the state in which a worker last saw another worker's lease.
+// Observation records the state of another worker's lease as it was last seen.
 type Observation struct {
 	Token    string
 	Renewals int64
 	Since    time.Duration // when this state was first seen, on the observer's monotonic clock
 }
 
-// TakeoverDelay is how long a lease must stay unchanged before another worker may take its lane. A live owner renews
-// within a third of the lease's length. The length comes from the lease, because its owner may have a different
-// LeaseTTL; LeaseTTL is only the fallback.
+// TakeoverDelay returns how long a lease must stay unchanged before another worker may take its lane. A live owner
+// renews within a third of the lease's length. The length is read from the lease itself, because its owner may have a
+// different LeaseTTL. The local LeaseTTL is used only as a fallback.
 func (c Config) TakeoverDelay(l Lease) time.Duration {
 	if l.Length <= 0 {
 		return c.LeaseTTL / 3
@@ -38,10 +38,9 @@ func (c Config) TakeoverDelay(l Lease) time.Duration {
 	return l.Length / 3
 }
 
-// Observe updates the observation of another worker's lease. Elapsed is the observer's monotonic
-// time. Free reports whether the lane may be taken: the lease has expired, and has not changed for
-// TakeoverDelay. Thus neither a clock jump nor a suspended machine gives a lane to two workers
-// (OUT-5).
+// Observe updates the observation of another worker's lease and reports whether the lane may be taken over, which
+// requires that the lease has expired and has not changed for TakeoverDelay. elapsed is the time on the observer's
+// monotonic clock. As a result, neither a clock jump nor a suspended machine can give a lane to two workers (OUT-5).
 func (c Config) Observe(before Observation, l Lease, now time.Time, elapsed time.Duration) (after Observation, free bool) {
 	if before.Token != l.Token || before.Renewals != l.Renewals {
 		before = Observation{Token: l.Token, Renewals: l.Renewals, Since: elapsed}

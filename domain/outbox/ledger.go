@@ -2,7 +2,7 @@ package outbox
 
 import "strings"
 
-// The states in which a receiver's ledger can report an attempt.
+// The states that a receiver's ledger can report for an attempt.
 const (
 	LedgerStateLedgered  = "LEDGER_STATE_LEDGERED"   // the receiver has the prompt but has not decided yet
 	LedgerStateAdmitted  = "LEDGER_STATE_ADMITTED"   // the receiver has accepted the prompt
@@ -18,8 +18,8 @@ type Answer struct {
 	Failed bool   // the query itself failed
 }
 
-// Ledger holds the ledger's answers about two attempts of an entry. Last is about the attempt with
-// the number Entry.FailedNo, and Next is about the attempt after that.
+// Ledger holds the ledger's answers about two attempts of an entry. Last refers to attempt number Entry.FailedNo, and
+// Next refers to the attempt after it.
 type Ledger struct{ Last, Next Answer }
 
 // state returns State with the prefix LEDGER_STATE_, which a ledger may leave out.
@@ -31,8 +31,7 @@ func (a Answer) state() string {
 	return prefix + a.State
 }
 
-// Known reports whether the query succeeded, and the state is empty or one of the LedgerState
-// constants.
+// Known reports whether the query succeeded and returned either an empty state or one of the LedgerState constants.
 func (a Answer) Known() bool { return a.notDelivered() || a.undecided() || a.admitted() }
 
 // notDelivered reports whether the receiver certainly does not have the attempt.

@@ -11,7 +11,7 @@ type Load struct {
 	workspaces, routes map[string]int
 }
 
-// NewLoad returns the load of an idle worker with this value of Config.Workers.
+// NewLoad returns the load of an idle worker with the given Config.Workers setting.
 func NewLoad(workers int) *Load {
 	return &Load{ceiling: max(MaxInFlight, lanesPerWorker*workers), workspaces: map[string]int{}, routes: map[string]int{}}
 }
@@ -19,18 +19,18 @@ func NewLoad(workers int) *Load {
 // Ceiling returns the maximum number of lanes that the worker serves concurrently, including slow ones (OUT-3.2).
 func (l *Load) Ceiling() int { return l.ceiling }
 
-// Free returns how many lanes are left below the ceiling.
+// Free returns how many more lanes the worker can serve before it reaches the ceiling.
 func (l *Load) Free() int { return l.ceiling - l.total }
 
-// Admits reports whether the worker may take another lane of a workspace and route. The workspace and the route must
-// each have fewer than three times as many lanes as are free, so a receiver that hangs can occupy at most three
-// quarters of the ceiling (OUT-3.6). An empty route has no such limit.
+// Admits reports whether the worker may take another lane for the given workspace and route. Each of the two must be
+// using fewer than three times the number of free lanes, so a receiver that hangs can occupy at most three quarters of
+// the ceiling (OUT-3.6). The limit does not apply to an empty route.
 func (l *Load) Admits(workspace, route string) bool {
 	limit := 3 * l.Free()
 	return l.workspaces[workspace] < limit && (route == "" || l.routes[route] < limit)
 }
 
-// Add adds n lanes of a workspace and route. A negative n removes them.
+// Add adds n lanes for the given workspace and route. A negative n removes lanes.
 func (l *Load) Add(workspace, route string, n int) {
 	l.total += n
 	addCount(l.workspaces, workspace, n)

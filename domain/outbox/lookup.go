@@ -22,11 +22,12 @@ type Fate struct {
 	ID         string    `json:"id,omitempty"` // the entry's id
 	AcceptedAt time.Time `json:"acceptedAt,omitzero"`
 	EndedAt    time.Time `json:"endedAt,omitzero"` // when it was delivered or dismissed
-	Entry      *Entry    `json:"entry,omitempty"`  // nil unless it is waiting; StatusError means that it waits for a person
+	// Entry is nil unless the prompt is waiting. If its status is StatusError, it is waiting for a person.
+	Entry *Entry `json:"entry,omitempty"`
 }
 
-// Fate returns what happened to the record's prompt (OUT-9.4). lane must hold the entries from the same snapshot,
-// unless Final is set.
+// Fate returns what happened to the record's prompt (OUT-9.4). Unless Final is set, lane must hold the lane's entries,
+// read from the same snapshot as the record.
 func (d Dedupe) Fate(lane []Entry) Fate {
 	fate := Fate{State: State(d.Final), ID: d.EntryID, AcceptedAt: d.AcceptedAt, EndedAt: d.EndedAt}
 	if d.Final != "" {

@@ -4,9 +4,9 @@ import "strings"
 
 // These messages explain an entry's fields to users. They are never stored, and no rule reads them.
 const (
-	// ReasonInTurn is shown as the Reason of a pending entry that waits for its agent's turn to end.
+	// ReasonInTurn is shown as the Reason of a pending entry that is waiting for its agent's turn to end.
 	ReasonInTurn = "the agent has not finished its turn"
-	// SameTextNote is shown before the LastError of an entry that has SameTextSent.
+	// SameTextNote is shown before the LastError of an entry for which SameTextSent is set.
 	SameTextNote = "another prompt with the same text was sent, so finding the text proves nothing"
 
 	longTurnNote = "the agent's turn has lasted at least an hour"

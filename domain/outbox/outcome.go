@@ -11,8 +11,8 @@ import (
 // Outcome is the result of a send.
 type Outcome uint8
 
-// The values of Outcome. A deliverer chooses one by marking its error, that is, by wrapping it in
-// one of the error types below. An unmarked error is Definitive.
+// The values of Outcome. A deliverer chooses one by marking its error, that is, by wrapping it in one of the error
+// types below. An unmarked error results in Definitive.
 const (
 	Definitive       Outcome = iota // definitely not delivered; can be sent again
 	Delivered                       // the receiver has it
@@ -30,7 +30,7 @@ func (e *AmbiguousError) Error() string { return messageOr(e.Err, "the outcome i
 // Unwrap returns the cause.
 func (e *AmbiguousError) Unwrap() error { return e.Err }
 
-// Ambiguous marks err as an AmbiguousError. If err is nil, it returns nil, which means delivered.
+// Ambiguous marks err as an AmbiguousError. If err is nil, it returns nil, which indicates a successful delivery.
 func Ambiguous(err error) error {
 	if err == nil {
 		return nil
@@ -46,7 +46,8 @@ func (e *TransientDeliveryError) Error() string { return messageOr(e.Err, "could
 // Unwrap returns the cause.
 func (e *TransientDeliveryError) Unwrap() error { return e.Err }
 
-// Transient marks err as a TransientDeliveryError. If err is nil, it returns nil, which means delivered.
+// Transient marks err as a TransientDeliveryError. If err is nil, it returns nil, which indicates a successful
+// delivery.
 func Transient(err error) error {
 	if err == nil {
 		return nil
@@ -73,8 +74,8 @@ type PointlessError = domain.PointlessError
 // Pointless marks err as a PointlessError.
 func Pointless(err error) error { return &PointlessError{Err: err} }
 
-// RetryAfterError carries the delay before the next send, which is capped at MaxRetryAfter. Without another mark, it
-// counts as a TransientDeliveryError.
+// RetryAfterError carries the delay before the next send, which is capped at MaxRetryAfter. Unless the error has
+// another mark, it is treated as a TransientDeliveryError.
 type RetryAfterError = domain.RetryAfterError
 
 // RetryAfter marks err as a RetryAfterError.
@@ -95,9 +96,9 @@ var ErrLeaseLost = errors.New("the lease of the lane is lost")
 // ErrCapped indicates that a lane is full.
 var ErrCapped = errors.New("session outbox is full")
 
-// OutcomeOf returns the outcome that a deliverer's error stands for, and the delay that the receiver requested, capped
-// at MaxRetryAfter. If an error has several marks, the one that is least likely to cause a duplicate wins. Context
-// errors get no special treatment: if a context interrupted the send, mark the error as ambiguous first.
+// OutcomeOf returns the outcome that corresponds to a deliverer's error, and the delay that the receiver requested,
+// capped at MaxRetryAfter. If an error has several marks, the one that is least likely to cause a duplicate wins.
+// Context errors get no special treatment: if a context interrupted the send, mark the error as ambiguous first.
 func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	if err == nil {
 		return Delivered, 0
@@ -120,8 +121,8 @@ func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	return Definitive, 0
 }
 
-// TellsOfArrival reports whether a deliverer's result indicates whether the prompt arrived. A ParkError or a
-// PostponeError only says what to do next, so it cannot confirm the outcome of a send that was interrupted (OUT-15.18).
+// TellsOfArrival reports whether a deliverer's result says anything about the prompt's arrival. A ParkError or a
+// PostponeError only specifies what to do next, so it cannot confirm the outcome of an interrupted send (OUT-15.18).
 func TellsOfArrival(err error) bool {
 	return err == nil || has[*AmbiguousError](err) || has[*PriorAttemptPendingError](err) ||
 		has[*TransientDeliveryError](err) || has[*PointlessError](err) || has[*RetryAfterError](err)
@@ -155,8 +156,8 @@ func (v Verdict) String() string {
 // MaxErrorBytes is the maximum length of LastError.
 const MaxErrorBytes = 1 << 10
 
-// ClipError turns an error message into a value that can be stored: one line of at most MaxErrorBytes, with hidden
-// characters escaped. It never truncates in the middle of a character or an escape sequence.
+// ClipError converts an error message to the form in which it is stored: a single line of at most MaxErrorBytes, with
+// hidden characters escaped. It never truncates in the middle of a character or an escape sequence.
 func ClipError(text string) string {
 	var b strings.Builder
 	for _, r := range text {

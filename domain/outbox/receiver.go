@@ -20,8 +20,8 @@ func (e Entry) withReceiver(receiver string) Entry {
 	return e
 }
 
-// ReceiverChanged reports whether the last send of an entry that is not pending went to a receiver other than the given
-// one. It returns false if either of the two is unknown (OUT-16.12).
+// ReceiverChanged reports whether an entry's last send went to a receiver other than the given one. It returns false if
+// the entry is pending, or if either receiver is unknown (OUT-16.12).
 func ReceiverChanged(e Entry, receiver string) bool {
 	areBothKnown := e.Receiver != "" && receiver != ""
 	return e.Status != StatusPending && areBothKnown && e.Receiver != hashReceiver(e.ID, receiver)

@@ -21,7 +21,7 @@ func wouldPassFor(e, other Entry) bool {
 	return e.ID != other.ID && IsUnresolved(other) && !other.SameTextSent && strings.TrimSpace(e.Text) == strings.TrimSpace(other.Text)
 }
 
-// MarkSameTexts returns the entries of a lane that must be stored with SameTextSent when e is sent.
+// MarkSameTexts returns the entries in the lane that must be stored with SameTextSent set when e is sent.
 func MarkSameTexts(e Entry, lane []Entry) (marked []Entry) {
 	for _, other := range lane {
 		if wouldPassFor(e, other) {
@@ -35,7 +35,7 @@ func MarkSameTexts(e Entry, lane []Entry) (marked []Entry) {
 // mayCompareTexts reports whether the route has a verifier that an equal text could mislead.
 func (p Policy) mayCompareTexts() bool { return p.Verifiable && !p.VerifiesByID }
 
-// BlockerOf returns the id of an entry in the lane that must be verified before e is sent, or "".
+// BlockerOf returns the id of an entry in the lane that must be verified before e is sent, or "" if there is none.
 func (p Policy) BlockerOf(e Entry, lane []Entry) string {
 	for _, other := range lane {
 		if p.awaitsVerifier(other) && wouldPassFor(e, other) {

@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// Next applies an event to an entry at the time now. It returns the new state of the entry, and what the worker must do
-// with it. An error is always a [Refusal], and means that nothing changes. Every event is rejected for an unreadable
-// entry (OUT-12). Next leaves Version alone, because stores increment it.
+// Next applies an event to an entry at the time now. It returns the entry's new state and the effect that the worker
+// must carry out. Any error is a [Refusal] and means that nothing changes. An unreadable entry rejects every event
+// (OUT-12). Next does not change Version, which stores increment themselves.
 //
-// An entry keeps SameTextSent while it is unresolved. If a verifier that may compare texts finds such an entry,
-// only a ledger or a person can decide.
+// SameTextSent stays set for as long as an entry is unresolved. If a verifier that may compare text reports such an
+// entry as delivered, the verdict is not trusted, and only a ledger or a person can resolve the entry.
 func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error) {
 	verified, _ := event.(Verified)
 	mayHaveFoundOther := verified.Verdict == VerdictDelivered && e.SameTextSent && p.mayCompareTexts()

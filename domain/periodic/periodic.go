@@ -1,5 +1,5 @@
-// Package periodic decides when the runs of a periodic job are published, and whether the next one can be
-// expected (LIB-12). All times are Unix seconds.
+// Package periodic decides when the runs of a periodic job are published, and whether the next run can be expected on
+// time (LIB-12). All times are Unix seconds.
 //
 // No guide shows this package, so any release may change it.
 package periodic
@@ -23,18 +23,18 @@ const (
 // Schedule returns the time of the first run after t, or the zero time if there is none.
 type Schedule func(t time.Time) time.Time
 
-// Progress is the state of a periodic job that replicas share. It is zero before the first of them starts.
+// Progress is the state of a periodic job, shared by all replicas. It is zero until the first replica starts.
 type Progress struct {
 	Due         int64 `json:"due"`          // time of the next run; 0 if there is none
 	PublishedAt int64 `json:"published_at"` // when the last run was published, or 0 if never
 }
 
-// Plan is what a replica must do now.
+// Plan describes what a replica must do now.
 type Plan struct {
-	Progress      // to store
-	IsDue    bool // the run that was due must be published together with it
-	// StalledAt is a time for which the schedule returned no later run, so that later times had to be tried. It is 0 if
-	// there was none.
+	Progress      // the progress to store
+	IsDue    bool // a run is due and must be published in the same commit
+	// StalledAt is a time for which the schedule failed to return a later run, so that it had to be called again with
+	// later times. It is 0 if this did not happen.
 	StalledAt int64
 }
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// StatePrefix followed by the ID of a periodic job is the name of the state that holds its [Record].
+// StatePrefix, followed by the ID of a periodic job, names the state that stores the job's [Record].
 const StatePrefix = "tundish-periodic/"
 
-// ID identifies the periodic job with the given queue and key. It has 32 hexadecimal digits.
+// ID returns the identifier of the periodic job with the given queue and key, as 32 hexadecimal digits.
 func ID(queue, key string) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(queue+"\n"+key)))
 }
@@ -30,8 +30,8 @@ const (
 	listedSilence = 30 * 24 * 60 * 60
 )
 
-// Record holds everything that is stored about a periodic job. Up to 0.14.0 that was only the Progress, so the other
-// fields are zero until the job's next call.
+// Record holds everything that is stored about a periodic job. Releases up to 0.14.0 stored only the Progress, so in
+// their records the other fields are zero until a program next makes the call that serves the job.
 type Record struct {
 	Queue string `json:"queue,omitempty"`
 	Key   string `json:"key,omitempty"`
@@ -39,8 +39,8 @@ type Record struct {
 	SeenAt int64 `json:"seen_at,omitempty"` // when a running call last stored the record
 }
 
-// NeedsConfirmation reports whether a running call must store the record again, to show that it still serves the
-// job (LIB-12.9).
+// NeedsConfirmation reports whether the call that serves the job must store the record again to show that it is still
+// running (LIB-12.9).
 func (r Record) NeedsConfirmation(now int64) bool {
 	return r.Due != 0 && r.silence(now) >= confirmInterval
 }

@@ -1,6 +1,6 @@
 // Package quote marks text that other people wrote, so that the reader of a message can distinguish it from tundish's
 // own words (WATCH-7.4). It does not search for particular words. Regardless of what a log, review or name contains,
-// [Lines] prefixes each of its lines, and [Name] puts it in quotes unless it has a harmless form.
+// [Lines] prefixes each of its lines, and [Name] puts it in quotes unless its form is harmless.
 //
 // No guide shows this package, so any release may change it.
 package quote
@@ -24,8 +24,8 @@ const (
 )
 
 // Lines returns text as quoted lines to append to a message. Each line is preceded by a newline and [Mark]. Terminal
-// sequences and hidden characters are removed first, because they could break a line or hide a mark. An empty text
-// yields "". The result is safe to truncate at any point.
+// escape sequences and hidden characters are removed first, because they could break a line or hide a mark. If text is
+// empty, so is the result. The result is safe to truncate at any point.
 func Lines(text string) string {
 	if text == "" {
 		return ""
@@ -58,8 +58,8 @@ func Address(url string) string {
 	return Phrase(url)
 }
 
-// Phrase returns text on one line and in double quotes, with Go escapes. A long text is shortened within the quotes, so
-// that it leaves room for the rest of its sentence.
+// Phrase returns text on one line and in double quotes, with Go escapes. Long text is shortened inside the quotes to
+// leave room for the rest of the sentence.
 func Phrase(text string) string {
 	phrase := strconv.Quote(text)
 	for size := maxPhrase; len(phrase) > maxPhrase; size-- {
@@ -68,8 +68,8 @@ func Phrase(text string) string {
 	return phrase
 }
 
-// Shorten returns a text of at most size bytes unchanged. It truncates a longer text to that size, on a character
-// boundary, and adds an ellipsis.
+// Shorten returns text unchanged if it is at most size bytes long. Otherwise it truncates the text to that size, on a
+// character boundary, and appends an ellipsis.
 func Shorten(text string, size int) string {
 	if len(text) <= size {
 		return text

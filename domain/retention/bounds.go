@@ -6,20 +6,20 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Bounds holds the values that a server needs to apply a queue's limits without the rest of a [Trim].
+// Bounds holds the values that a database server needs in order to apply a queue's limits without the rest of a [Trim].
 type Bounds struct {
 	MaxAge int64 // in seconds; 0 for no limit
-	Room   int64 // with more items than this, the queue is full
+	Room   int64 // the queue is full if it has more items than this
 	Keep   int64 // the number of items that a full queue is trimmed to, not counting spared ones
-	// WhileYoung holds the remembered limits that keep more items than Keep, but only up to an age. Their MaxItems is
-	// never 0.
+	// WhileYoung holds the remembered limits that keep more items than Keep, but only up to a maximum age. Their
+	// MaxItems is never 0.
 	WhileYoung inbox.HeldLimits
-	From       Step // where the removal continues
+	From       Step // where the removal resumes
 	Sparing    bool // see [Trim.Sparing]
 }
 
-// Bounds returns the bounds for a publish. Only the limits and the time need to be set in t. from and inSteps are the
-// results of [Trim.Schedule].
+// Bounds returns the bounds for a publish. Only the limits and the time need to be set in t. The from and inSteps
+// arguments are the results of [Trim.Schedule].
 func (t Trim) Bounds(from Step, inSteps bool) Bounds {
 	b := Bounds{MaxAge: t.Limits.MaxAge, Keep: countLimit(t.Limits.MaxItems), From: from, Sparing: t.Sparing()}
 	for _, owner := range t.overriding() {

@@ -8,12 +8,12 @@ type Cause uint8
 // The values of Cause.
 const (
 	NotByLimit   Cause = iota // they were purged or canceled, or have expired
-	PerhapsByAge              // the age limit may have removed them, but so may a purge
+	PerhapsByAge              // they may have been removed by the age limit or by a purge
 	ByCount
 )
 
-// CauseOfRemoval returns why the oldest items of a queue that now has count items are gone. A count limit leaves its
-// queue full, so it cannot be the cause if the queue has room (PUB-3.16).
+// CauseOfRemoval returns the reason that a queue's oldest items are gone, given that it now has count items. A count
+// limit leaves the queue full, so it cannot be the cause if the queue still has room (PUB-3.16).
 func CauseOfRemoval(limits []inbox.Retention, count int64) Cause {
 	cause := NotByLimit
 	for _, limit := range limits {

@@ -1,7 +1,9 @@
 // Package retention decides which items a publish removes from its queue. It builds on the public rules in domain/inbox
-// and adds three more. It respects the higher limits that other configurations, called owners, have left in the
-// database (RET-5). It spares (keeps) dead letters and waiting jobs that are over the count limit (RET-6). Finally, it
-// applies the default limit in steps rather than on every publish (RET-7).
+// and adds three of its own:
+//
+//   - It respects the higher limits that other configurations, called owners, have stored in the database (RET-5).
+//   - It keeps, or "spares", dead letters and waiting jobs that are over the count limit (RET-6).
+//   - It applies the default limit in steps rather than on every publish (RET-7).
 //
 // No guide shows this package, so any release may change it.
 //

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Positions returns the distinct positions of the readers' subscriptions and bindings, ascending.
+// Positions returns the distinct positions of the readers' subscriptions and bindings, in ascending order.
 func Positions(readers []inbox.QueueReader) (positions []int64) {
 	for _, r := range readers {
 		positions = append(positions, r.Subscription.Scan)

@@ -10,7 +10,7 @@ import (
 // A message that is scheduled, or published in the application's transaction, becomes an item in
 // whichever process comes next. Its publisher leaves its limits in the store for that process (RET-8).
 
-// PublisherSeconds is how long the limits recorded by a publisher stay valid. They must expire, or the limits of a
+// PublisherSeconds is how long the limits recorded by a publisher remain valid. If they never expired, limits set by a
 // long-retired version of the program would keep removing items.
 const PublisherSeconds = 60 * 60
 
@@ -23,8 +23,8 @@ type Publisher struct {
 // Exists reports whether a publisher has recorded limits.
 func (p Publisher) Exists() bool { return p.Until != 0 }
 
-// After returns what must be stored once owner has published with the limits own. It returns p itself if nothing needs
-// to be written. The default limits are not recorded, so that a worker's limits apply in that case.
+// After returns the record to store after owner publishes with the limits own. It returns p itself if nothing needs to
+// be written. Default limits are not recorded, so a worker's own limits apply when the publisher uses the defaults.
 func (p Publisher) After(owner string, own Limits, now int64) Publisher {
 	const renewAfter = PublisherSeconds / 6
 	isCurrent := p.Retention() == own.Retention && p.Until > now+PublisherSeconds-renewAfter
@@ -37,8 +37,9 @@ func (p Publisher) After(owner string, own Limits, now int64) Publisher {
 	return Publisher{inbox.HeldLimit{Owner: owner, MaxItems: own.MaxItems, MaxAge: own.MaxAge}, now + PublisherSeconds}
 }
 
-// LimitsFor returns the limits of a process that only stores other publishers' messages. Its own limits, own, apply
-// only if the publisher's are unknown, and even then they remove nothing that a remembered limit keeps.
+// LimitsFor returns the limits to apply in a process that only stores other publishers' messages. The process's own
+// limits apply only if the publisher's limits are unknown, and even then they do not remove anything that a remembered
+// limit keeps.
 func (p Publisher) LimitsFor(own Limits, remembered inbox.HeldLimits) Limits {
 	if p.Exists() {
 		return explicitLimits(p.Retention())
@@ -62,8 +63,8 @@ func explicitLimits(limits inbox.Retention) Limits {
 	return Limits{Retention: limits, Sparing: limits.KeepsMore()}
 }
 
-// Displaces reports whether after, the result of [inbox.HeldLimits.With], replaces an owner with a new one that has the
-// same limit.
+// Displaces reports whether after, the result of calling [inbox.HeldLimits.With] on before, drops an owner to make room
+// for a new owner with the same limit.
 func Displaces(before, after inbox.HeldLimits) bool {
 	if len(after) != len(before) || len(after) == 0 {
 		return false
@@ -72,9 +73,10 @@ func Displaces(before, after inbox.HeldLimits) bool {
 	return !slices.ContainsFunc(before, func(l inbox.HeldLimit) bool { return l.Owner == newest.Owner })
 }
 
-// EarlierOwners returns the owners whose higher count limits apply in place of the publisher's own, and that differ
-// from owner only in the host name, as the publisher's earlier containers do. A publisher without a limit of its own
-// may mean to leave that to others, so it is told about them only once they keep more items than it would (RET-5.7).
+// EarlierOwners returns the owners whose higher count limits override the publisher's own limit and whose names differ
+// from owner only in the host name. These are typically earlier containers of the same publisher. A publisher with no
+// configured limit may be relying on others to set one, so in that case the owners are returned only once the queue has
+// more items than the publisher would keep (RET-5.7).
 func (t Trim) EarlierOwners(owner string) (earlier []string) {
 	if t.Limits.ByDefault && t.Limits.Excess(t.Count) == 0 {
 		return nil

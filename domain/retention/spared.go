@@ -12,9 +12,9 @@ const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for this long is spared
 	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for this long
 	SparedRecordSeconds = 24 * 60 * 60     // the maximum lifetime of a [Spared] record
-	SparedSlack         = 1000             // items; a small record is not worth renewing
+	SparedSlack         = 1000             // in items; a small record is not worth renewing
 
-	// SparedPrefix followed by a queue name is the name of the state that stores its [Spared] record.
+	// SparedPrefix, followed by a queue name, names the state that stores the queue's [Spared] record.
 	SparedPrefix = inbox.ReservedPrefix + "spared/"
 )
 
@@ -29,13 +29,12 @@ func isLongLived(l inbox.Lease, now int64) bool {
 	return !l.Held(now) || now-l.Granted >= LongLeaseSeconds
 }
 
-// SplitOldest divides the oldest items of a queue into the items that the count limit removes and
-// the items that it spares. items must be ascending, and every reader's position must be past them.
-// leases are the leases on these items.
+// SplitOldest divides the oldest items of a queue into those that the count limit removes and those that it spares.
+// items must be in ascending order, and every reader's position must be past them. leases holds the leases on these
+// items.
 //
-// If sparing is set, recent dead letters and items with long-lived leases are spared. Any other
-// open lease that lowers the retention floor stops the split: its item and all later items are in
-// neither result (RET-1.4, RET-6).
+// If sparing is set, recent dead letters and items with long-lived leases are spared. Any other open lease that lowers
+// the retention floor stops the split: its item and all later items are left out of both results (RET-1.4, RET-6).
 func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
 	isSpared, blocksRemoval := map[int64]bool{}, map[int64]bool{}
 	for _, l := range leases {
@@ -74,25 +73,25 @@ func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 	return inbox.Hold([]inbox.QueueReader{reader}, l.Item) < l.Item
 }
 
-// Spared is a stored record of the oldest items of a queue that were kept although they are over
-// the count limit. All Count items up to the id Through are such spared items, so a publish need
-// not read them again (RET-4).
+// Spared is a stored record of the oldest items in a queue that were kept despite being over the count limit. There are
+// Count items with ids up to Through, and all of them were spared, so a publish does not need to read them again
+// (RET-4).
 //
-// The record becomes stale as these items age, are unparked or are finished, so it is discarded after a day, once its
-// count has doubled, or when its last dead letter is a week old. Until then Count may be too high, which only keeps
-// more items (RET-6.4).
+// The record goes stale as these items age, are unparked or are finished. It is therefore discarded after a day, when
+// its count has doubled, or when its last dead letter is a week old. Until then Count may be too high, but the only
+// effect is that more items are kept (RET-6.4).
 type Spared struct {
 	Through int64 `json:"through"`
 	Count   int64 `json:"count"`
 	Since   int64 `json:"since"` // Unix seconds
-	// Renewal is nil in a record stored by a release before 0.3.0. Such a record is discarded only after its full day.
+	// Renewal is nil in a record stored by a release before 0.3.0. Such a record is discarded only after a full day.
 	Renewal *Renewal `json:"renewal,omitempty"`
 }
 
 // Renewal holds the facts that decide whether a [Spared] record is discarded in less than a day.
 type Renewal struct {
 	Through    int64 `json:"through"`     // the end of the previous record
-	Kept       int64 `json:"kept"`        // how many items up to there are still spared
+	Kept       int64 `json:"kept"`        // how many items up to Through are still spared
 	LastParked int64 `json:"last_parked"` // when the last dead letter was parked, in Unix seconds; 0 if there is none
 }
 
@@ -102,9 +101,9 @@ func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}
 // Until returns the latest Unix time at which s expires.
 func (s Spared) Until() int64 { return s.Since + SparedRecordSeconds }
 
-// ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now.
-// Publishes must then read the spared items again. Growth discards a record only once its count has
-// doubled, so on average each item is read again only a few times.
+// ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now. In the latter case,
+// publishes must read the spared items again. A growing record is discarded only when its count has doubled, so each
+// item is reread only a few times on average.
 func (s Spared) ValidAt(now int64) Spared {
 	outdated := now < s.Since || now >= s.Until()
 	doubled := s.Renewal != nil && s.Count > 2*s.Renewal.Kept+SparedSlack
@@ -115,8 +114,8 @@ func (s Spared) ValidAt(now int64) Spared {
 	return s
 }
 
-// With returns the record after more items were spared at now. items must be ascending, and leases
-// are the leases on them.
+// With returns the record after more items have been spared at now. items must be in ascending order, and leases holds
+// the leases on those items.
 func (s Spared) With(items []int64, leases []inbox.Lease, now int64) Spared {
 	if len(items) == 0 {
 		return s

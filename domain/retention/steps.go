@@ -2,8 +2,8 @@ package retention
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Step is what a publisher remembers about its last removal from a queue, until the end of that
-// second (RET-7). The zero value means that nothing is known.
+// Step describes a publisher's last removal from a queue, which the publisher remembers until the end of the second in
+// which it happened (RET-7). The zero value means that nothing is known.
 type Step struct {
 	// Left is the number of items that remained in the queue, or 0 if the removal stopped at the maximum number of
 	// items that one publish may remove.
@@ -11,8 +11,8 @@ type Step struct {
 	// Through is an id up to which only spared items remained. The next removal starts after this
 	// id, so that PostgreSQL need not scan the deleted rows that it has not vacuumed yet.
 	Through int64
-	// SparedThrough was the end of the stored [Spared] record. Through is valid only while the record
-	// still ends there.
+	// SparedThrough is where the stored [Spared] record ended at the time of the removal. Through is valid only as long
+	// as the record still ends there.
 	SparedThrough int64
 }
 
@@ -23,14 +23,14 @@ type Previous struct {
 	Recent     bool             // see [RecentlyCommitted]
 }
 
-// RecentlyCommitted reports whether a publisher's last commit, at the Unix second last, is at most a minute old. Only
+// RecentlyCommitted reports whether a publisher's last commit, at the Unix time last, is at most a minute old. Only
 // such a publisher applies the default limit in steps, so a command that publishes once enforces the limit exactly
 // (RET-7).
 func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <= 60 }
 
 // Schedule decides whether a publish can skip its removal and leave the excess items to a later publish (RET-7). single
 // indicates that the publish stores single messages rather than a batch. If postponed is false, the removal runs now
-// and resumes at the end of the [Step] returned as from. That Step is zero if the limit must be applied exactly.
+// and resumes where the returned [Step] ended. That Step is zero if the limit must be applied exactly.
 func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed bool) {
 	onlyDefault := t.Limits.InSteps && len(t.Remembered) == 0 && len(previous.Remembered) == 0
 	if !single || !previous.Recent || !onlyDefault {

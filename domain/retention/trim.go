@@ -13,13 +13,13 @@ type Trim struct {
 	Limits     Limits           // the publisher's own limits
 	Remembered inbox.HeldLimits // the remembered limits of all owners (RET-5)
 	Now        int64
-	Outdated   []int64 // items that are too old or have expired, ascending; all of them are removed
+	Outdated   []int64 // items that are too old or expired, ascending; all are removed
 	Count      int64   // number of other items in the queue
 	MaxRemoval int     // how many items the publish may remove, including Outdated (RET-4)
 }
 
-// Outdated merges the ids of items that are too old with those of expired items, up to limit in total. The old ones
-// take precedence. The result is ascending, and may share memory with aged.
+// Outdated merges the ids of items that are too old with those of expired items, up to limit in total. Items that are
+// too old take precedence. The result is in ascending order and may share memory with aged.
 func Outdated(aged, expired []int64, limit int) []int64 {
 	all := aged
 	for _, id := range expired {
@@ -40,8 +40,8 @@ func (t Trim) IsOutdated(id int64) bool {
 	return found
 }
 
-// Sparing reports whether the count limit spares dead letters and waiting jobs. That is also the
-// case while another owner's higher limit applies in place of the publisher's own (RET-5.2, RET-6).
+// Sparing reports whether the count limit spares dead letters and waiting jobs. It always does while another owner's
+// higher limit overrides the publisher's limit (RET-5.2, RET-6).
 func (t Trim) Sparing() bool { return t.Limits.Sparing || len(t.overriding()) > 0 }
 
 // overriding returns the remembered limits that take precedence over the publisher's count limit.
@@ -64,26 +64,25 @@ func (t Trim) Excess(spared Spared) (excess int64, dependsOnAge bool) {
 	return excess, excess > 0 && owners.Keep(count-excess+1, youngest)
 }
 
-// OwnerKeeps reports whether a remembered limit keeps an item that was created at createdAt. older
-// is the number of items after spared.Through that come before this item. They are assumed to be
-// removed (RET-5.2).
+// OwnerKeeps reports whether a remembered limit keeps an item that was created at createdAt. older is the number of
+// items between spared.Through and this item, all of which are assumed to have been removed (RET-5.2).
 func (t Trim) OwnerKeeps(spared Spared, older, createdAt int64) bool {
 	return t.overriding().Keep(t.Count-spared.Count-older, t.Now-createdAt)
 }
 
-// Removal is the decision of a [Trim].
+// Removal describes what a [Trim] has decided to remove.
 type Removal struct {
 	Items        []int64       // the items to remove, ascending
 	Leases       []inbox.Lease // the leases on Items
 	Spared       []int64       // items over the count limit that are kept, ascending (RET-6)
 	SparedLeases []inbox.Lease // the leases on Spared
 	Through      int64         // the last item that the count limit removes or spares; 0 for none
-	Capped       bool          // it covers as many items as one publish may remove, so more may be due
+	Capped       bool          // the limit for one publish was reached, so more may be due
 }
 
-// Choose decides what to remove. oldest lists the items over the count limit, in ascending order.
-// Every reader's position must be past them, and none may be in t.Outdated. leases are the leases
-// on the items in oldest and in t.Outdated.
+// Choose decides what to remove. oldest lists the items over the count limit, in ascending order. Every reader's
+// position must be past them, and none may be in t.Outdated. leases holds the leases on the items in oldest and in
+// t.Outdated.
 func (t Trim) Choose(oldest []int64, leases []inbox.Lease, readers []inbox.QueueReader) Removal {
 	removed, spared := SplitOldest(oldest, leases, readers, t.Sparing(), t.Now)
 	decided := len(removed) + len(spared)

@@ -6,13 +6,13 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Change sets some rules of a subscription and keeps its queue and its other rules (CMD-2.7).
+// Change sets some of a subscription's rules, leaving its queue and its other rules unchanged (CMD-2.7).
 type Change struct {
-	Names  []string    // the flags of the rules to set
-	Values inbox.Rules // its other fields are ignored
+	Names  []string    // the flag names of the rules to set
+	Values inbox.Rules // the new values; fields not listed in Names are ignored
 }
 
-// NonZero returns the change that sets each rule that is nonzero in values.
+// NonZero returns a change that sets every rule that is nonzero in values.
 func NonZero(values inbox.Rules) Change {
 	change, zeros := Change{Values: values}, all(inbox.Rules{})
 	for i, f := range all(values) {
@@ -23,12 +23,12 @@ func NonZero(values inbox.Rules) Change {
 	return change
 }
 
-// WithDefaults sets each zero rule to its default.
+// WithDefaults returns rules with each zero field set to its default.
 func WithDefaults(rules inbox.Rules) inbox.Rules {
 	return NonZero(rules).Apply(inbox.DefaultRules(rules.Queue))
 }
 
-// Apply returns the rules after the change. It does not check them.
+// Apply returns the rules after the change. It does not validate them.
 func (c Change) Apply(r inbox.Rules) inbox.Rules {
 	for _, name := range c.Names {
 		switch name {
@@ -65,7 +65,8 @@ func (c Change) SetsOrder() bool { return slices.Contains(c.Names, orderByKey) }
 // Flags returns the rules that the change sets to something other than their defaults.
 func (c Change) Flags() []Flag { return Of(c.Apply(inbox.DefaultRules(""))) }
 
-// Restoring returns the flags that restore the rules that were reset in after, including before's share setting.
+// Restoring returns the flags needed to restore the rules in before that were reset in after, including the share
+// setting.
 func Restoring(before, after inbox.Rules) []Flag {
 	flags := Reset(before, after)
 	if excludesSharing := after.Select != inbox.SinceLastRead; excludesSharing && before.Share == inbox.One {

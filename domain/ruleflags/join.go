@@ -10,13 +10,13 @@ import (
 type Join struct {
 	Stored inbox.Rules
 	Next   inbox.Rules // the rules after the call
-	Named  []string    // the flags of the rules that the call specified
+	Named  []string    // the flag names of the rules that the call specified
 	IsNew  bool        // the subscriber is not subscribed yet
 }
 
-// Unasked returns the share and consume settings if the call would add a subscriber and change them without naming
-// them. Such a call must be rejected, because it changes who receives an item, or when an item is done, for all
-// subscribers. Both results are empty for any other call.
+// Unasked returns the stored and the new share and consume settings if the call would add a subscriber and change those
+// settings without specifying them. Such a call must be rejected, because it changes who receives an item, or when an
+// item is done, for every subscriber. For any other call, both results are empty.
 func (j Join) Unasked() (stored, next []Flag) {
 	if !j.IsNew {
 		return nil, nil
@@ -30,12 +30,12 @@ func (j Join) Unasked() (stored, next []Flag) {
 	return stored, next
 }
 
-// Replacing returns the flags of a call that does what j would but is not rejected.
+// Replacing returns the flags for a call that has the same effect as j but is explicit enough to be accepted.
 func (j Join) Replacing() []Flag { return replacing(j.Next) }
 
-// Keeping returns the flags of a call that sets only the queue and the rules that j names. If those rules are already
-// stored or conflict with the other rules, it returns no flags, so that the call only adds the subscriber. Unless
-// needsQueue is set, a call on the same queue omits unchanged rules.
+// Keeping returns the flags for a call that sets only the queue and the rules that j specifies. If those rules are
+// already stored or conflict with the other rules, it returns no flags, so that the call only adds the subscriber.
+// Unless needsQueue is set, a call on the same queue omits unchanged rules.
 func (j Join) Keeping(needsQueue bool) []Flag {
 	kept := Change{Names: j.Named, Values: j.Next}.Apply(j.Stored)
 	kept.Queue = j.Next.Queue

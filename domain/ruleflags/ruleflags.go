@@ -20,13 +20,13 @@ const orderByKey = "order-by-key"
 // IsSwitch reports whether the flag takes no value on a command line. Its Value is "true" or "false".
 func (f Flag) IsSwitch() bool { return f.Name == orderByKey || f.Name == "here" }
 
-// Of returns the flags for the rules that differ from the defaults, without the queue.
+// Of returns the flags for the rules that differ from the defaults, excluding the queue.
 func Of(rules inbox.Rules) []Flag {
 	defaults := all(inbox.DefaultRules(rules.Queue))
 	return slices.DeleteFunc(all(rules), func(f Flag) bool { return slices.Contains(defaults, f) })
 }
 
-// Names returns the names of all flags that set rules, without the queue.
+// Names returns the names of all flags that set rules, excluding the queue.
 func Names() (names []string) {
 	for _, f := range all(inbox.Rules{}) {
 		names = append(names, f.Name)
@@ -57,7 +57,7 @@ func duration(seconds int64) string {
 	return strconv.FormatInt(seconds, 10) + "s"
 }
 
-// Reset returns the flags of before that were reset to their defaults in after.
+// Reset returns the flags for the rules that are set in before but are back at their defaults in after.
 func Reset(before, after inbox.Rules) []Flag {
 	kept := Of(after)
 	return slices.DeleteFunc(Of(before), func(old Flag) bool {

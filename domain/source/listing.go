@@ -15,8 +15,9 @@ const (
 	maxFieldBytes = 8 << 10 // for the field names of one listing, as JSON
 )
 
-// Listing records how the events looked when one version of an entry last listed them. After an edit, it distinguishes
-// a known event from a different one with the same id, such as issue 7 of another repository (SRC-3.5).
+// Listing records what the events looked like when a given version of an entry last listed them. After the entry is
+// edited, this distinguishes a known event from a different event with the same id, such as issue 7 in another
+// repository (SRC-3.5).
 type Listing struct {
 	Query  string            `json:"query"`           // a hash of the entry's command, jq and id
 	Fields []string          `json:"fields,omitzero"` // the keys that its events have had, sorted

@@ -35,29 +35,30 @@ type Event struct {
 // Memory is the state of a source that all machines share. It is stored as JSON, and is zero before the first
 // successful run.
 type Memory struct {
-	// Known holds the hash of each id that was seen. The value is the time at which the id went missing, or 0 while it
-	// is listed. After a successful run of a command, Known is not nil.
+	// Known holds the hash of every id that has been seen. Each value is the time at which the id disappeared from the
+	// output, or 0 if it is still listed. Known is never nil after a command has run successfully.
 	Known map[string]int64 `json:"known,omitzero"`
 	// Backlog is a hash of the new ids that did not fit in the last message. It is empty if there were none.
 	Backlog string `json:"backlog,omitzero"`
-	// Listings records how the events with those ids looked. It is empty if the entry has no id, because the whole
-	// event is then its id, and in a memory stored by a release before 0.15.0.
+	// Listings records what the events with those ids looked like. It is empty if the entry has no id expression,
+	// because the whole event then serves as its id. It is also empty if the memory was stored by a release before
+	// 0.15.0.
 	Listings []Listing `json:"listings,omitzero"`
 
 	Timer    periodic.Progress `json:"timer,omitzero"`
-	Every    int64             `json:"every,omitzero"`     // the interval by which Timer.Due was set
+	Every    int64             `json:"every,omitzero"`     // the interval that was used to compute Timer.Due
 	LastTick int64             `json:"last_tick,omitzero"` // the item id of a timer's last message
 }
 
-// Plan is what a successful run must store, all in one transaction.
+// Plan describes what a successful run must store, in a single transaction.
 type Plan struct {
 	Memory    Memory
 	Message   string  // the text to send; empty for none
 	Withdraw  []int64 // earlier messages to withdraw, unless they have been read
-	IsBacklog bool    // nothing is new, except what the last message had no room for
+	IsBacklog bool    // the only new events are those that did not fit in the last message
 }
 
-// Next returns the plan of a run at now that listed the given events. A timer lists none (SRC-2, SRC-3).
+// Next returns the plan for a run at now that listed the given events. A timer lists no events (SRC-2, SRC-3).
 func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 	if s.IsTimer() {
 		return s.tick(m, now)
@@ -101,7 +102,7 @@ func hashOfSet(ids []string) string {
 	return hash(strings.Join(slices.Compact(slices.Sorted(slices.Values(ids))), " "))
 }
 
-// Preview returns the text that a run would send if everything were new, and a timer were due.
+// Preview returns the text that a run would send if every event were new or, for a timer, if it were due.
 func (s Source) Preview(listed []Event) string {
 	if s.IsTimer() {
 		return s.Text

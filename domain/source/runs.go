@@ -4,7 +4,7 @@ package source
 const (
 	// StuckAfter is how long a run may last before it is considered stuck.
 	StuckAfter = 120
-	// SlowedPause is the delay after each run of a command that reported new events in NoisyRuns consecutive runs.
+	// SlowedPause is the delay between runs once a command has reported new events in NoisyRuns consecutive runs.
 	SlowedPause = 15 * 60
 	NoisyRuns   = 10
 
@@ -21,21 +21,22 @@ type Runs struct {
 	CutLine  int    // see Source
 
 	Began      int64 // when the last run began; 0 if there was none
-	BeganAwake int64 // the same, by a clock that stops while the machine sleeps
+	BeganAwake int64 // like Began, but on a clock that stops while the machine sleeps
 	IsRunning  bool  // that run has not recorded its end
 	Due        int64 // when the next run may begin
 
-	Listed   int64  // the events of the last successful run
-	NewsRuns int64  // consecutive successful runs with new events, if the entry would repeat them too often
+	Listed   int64  // the number of events listed by the last successful run
+	NewsRuns int64  // consecutive successful runs with new events; 0 unless the entry could flood its recipient
 	Failures int64  // consecutive failed runs
-	Error    string // why the last run failed, on one line; empty if it did not
+	Error    string // why the last run failed, as one line; empty after a success
 }
 
-// IsDue reports whether a run should begin. A run is also due if the clock was set back, because it might otherwise
-// wait for days.
+// IsDue reports whether a run should begin. A run is also due if the clock was set back, because the source might
+// otherwise wait for days.
 func (r Runs) IsDue(now int64) bool { return !r.IsStopped() && (now >= r.Due || now < r.Began) }
 
-// IsStopped reports whether the source must not run, because it would send only part of its request (SRC-1.4).
+// IsStopped reports whether the source must not run, because its request was cut short and would be sent incomplete
+// (SRC-1.4).
 func (r Runs) IsStopped() bool { return r.CutLine != 0 }
 
 // IsOverdue reports whether a run has been due for so long that nothing appears to be starting it.
@@ -52,17 +53,18 @@ type Recipient uint8
 
 // The values of Recipient.
 const (
-	Unknown Recipient = iota // no session has its name or role
+	Unknown Recipient = iota // no session has the recipient's name or role
 	Closed
 	Open    // a session is open and idle
-	Working // in a turn, so its next hook starts what is due
+	Working // a session is in a turn, so its next hook starts any due runs
 )
 
 // HasSession reports whether one of the sessions is open.
 func (r Recipient) HasSession() bool { return r == Open || r == Working }
 
-// IsStalled reports whether a source is not being started, for a reason other than its entry or a closed or busy
-// session. savedAt is when sources.yml was last saved, which may have made the source due (SRC-6.3).
+// IsStalled reports whether a due source is not being started, and the delay cannot be explained by its entry or by a
+// closed or busy session. savedAt is when sources.yml was last saved, since saving it may have made the source due
+// (SRC-6.3).
 func (r Runs) IsStalled(to Recipient, savedAt, now int64) bool {
 	if r.IsRunning || r.IsStopped() || to == Closed || to == Working {
 		return false
@@ -72,7 +74,7 @@ func (r Runs) IsStalled(to Recipient, savedAt, now int64) bool {
 	return now >= r.Due+stalledAfter && !mayStartSoon
 }
 
-// Action is what the keeper does about a source.
+// Action is the step that the keeper process takes for a source.
 type Action uint8
 
 // The values of Action.
@@ -94,8 +96,8 @@ func (r Runs) ActionWhenDue(hasProcess bool, age int64) Action {
 	return Wait
 }
 
-// WithoutProcess returns the record for a source whose lock nobody else holds. In that case, a run that has not
-// recorded its end was killed.
+// WithoutProcess returns the updated record for a source whose lock is not held by any other process. In that case, a
+// run that has not recorded its end must have been killed.
 func (r Runs) WithoutProcess() Runs {
 	if r.IsRunning {
 		r.IsRunning, r.Failures, r.Error = false, r.Failures+1, "the run was killed, or was stuck for two minutes"
@@ -103,7 +105,8 @@ func (r Runs) WithoutProcess() Runs {
 	return r
 }
 
-// Begin returns the record of a run that is starting. A retry is already scheduled, in case the run is killed.
+// Begin returns the updated record for a run that is starting. It schedules a retry in advance, in case the run is
+// killed.
 func (r Runs) Begin(s Source, now, awake int64) Runs {
 	r = r.WithoutProcess()
 	r.IsRunning, r.Began, r.BeganAwake, r.Due = true, now, awake, now+s.retryPause()
@@ -121,7 +124,7 @@ type Outcome struct {
 	UntilTick int64 // the time until a timer's next tick
 }
 
-// End returns the record of a run of s that has ended.
+// End returns the updated record after a run of s has ended.
 func (r Runs) End(s Source, o Outcome, now int64) Runs {
 	r.IsRunning = false
 	if wasEdited := r.Digest != s.Digest(); wasEdited {

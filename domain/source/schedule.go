@@ -9,8 +9,8 @@ type Schedule struct {
 	Runs       []Runs
 }
 
-// Follow returns the schedule for another version of the file. A new or edited entry starts over and is due
-// immediately. Only its last run, which may still be in progress, is kept.
+// Follow returns the schedule for a new version of the file. A new or edited entry starts over and is due immediately.
+// It keeps only the details of its last run, which may still be in progress.
 func (all Schedule) Follow(fileDigest string, entries []Source) Schedule {
 	next := Schedule{FileDigest: fileDigest}
 	for _, s := range entries {

@@ -3,9 +3,9 @@
 //
 // No guide shows this package, so any release may change it.
 //
-// Start with [Source] in source.go. [Source.Next] in memory.go decides what a run sends, from the [Memory] that
-// all machines share. [Runs] in runs.go is what one machine knows: when a source is due, and whether it keeps
-// failing. All times are Unix seconds, and all durations are seconds.
+// Start with [Source] in source.go. [Source.Next] in memory.go decides what a run sends, based on the [Memory] that all
+// machines share. [Runs] in runs.go holds what one machine knows: when a source is due, and whether it keeps failing.
+// All times are Unix seconds, and all durations are seconds.
 package source
 
 import (
@@ -29,7 +29,7 @@ const (
 // senderPrefix begins the sender and the key of a source's mail. Package inbox knows it too, and offers no reply.
 const senderPrefix = "source:"
 
-// CutRemedy is the advice for a source that has a CutLine.
+// CutRemedy is the advice for a source whose request was cut short by a comment; see [Source.CutLine].
 const CutRemedy = "put the text in quotation marks, and any comment after them"
 
 // ExplainCut explains why a source with a CutLine does not run.
@@ -46,14 +46,17 @@ type Source struct {
 	JQ, ID   string   // the expressions that produce the events and each event's id; may be empty
 	OnlyNew  bool     // the first successful run only records events, without sending them
 
-	Warnings []string `json:"-"` // about settings that are valid but may not do what was intended
-	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0; such a source must not run
+	// Warnings describes settings that are valid but may not do what was intended.
+	Warnings []string `json:"-"`
+	// CutLine is the number of the line on which a YAML comment has probably cut Text short, or 0 if there is none. A
+	// source with a CutLine must not run.
+	CutLine int `json:"-"`
 }
 
 // IsTimer reports whether the source has no command.
 func (s Source) IsTimer() bool { return s.Command == nil }
 
-// Sender returns the sender of the source's mail, which is also its key.
+// Sender returns the sender of the source's mail, which is also the key of that mail.
 func (s Source) Sender() string { return senderPrefix + s.Name }
 
 // StateName returns the name of the state that holds the source's [Memory]. The name includes the recipient, so
@@ -68,11 +71,11 @@ func hash(text string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// IsSender reports whether a name has the form of a source's sender.
+// IsSender reports whether a name has the form returned by [Source.Sender].
 func IsSender(name string) bool { return strings.HasPrefix(name, senderPrefix) }
 
-// HasSent reports whether an item was sent by a source. A message from an agent that merely has such a name has a
-// different key, or none (SRC-2.3).
+// HasSent reports whether an item was sent by a source. A message from an agent that happens to have a source's name
+// does not count, because it has a different key or no key (SRC-2.3).
 func HasSent(item inbox.Item) bool {
 	if item.Key == nil || !IsSender(*item.Key) {
 		return false
@@ -85,8 +88,8 @@ func HasSent(item inbox.Item) bool {
 type File struct {
 	Path   string
 	Digest string // changes with the text; empty if the file cannot be read
-	// Parse returns the entries in order, or an error explaining why the file cannot be used. Hooks avoid it, because
-	// it is slow.
+	// Parse returns the entries in order, or an error explaining why the file cannot be used. Hooks avoid calling it,
+	// because it is slow.
 	Parse func() ([]Source, error)
 }
 

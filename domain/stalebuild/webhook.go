@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// WithdrawsFixed reports whether a subscription's jq filter has the marker for skipping build
-// failures that a later webhook has made stale. The marker is a binding of the variable $withdraw,
-// which does not change the filter's result. The ready-made subscriptions for builds contain it
-// (REC-5).
+// WithdrawsFixed reports whether a subscription's jq filter contains the marker that tells tundish to skip build
+// failures made stale by a later webhook. The marker is a binding of the variable $withdraw, which does not change the
+// filter's result. The ready-made subscriptions for builds contain it (REC-5).
 func WithdrawsFixed(filter string) bool {
 	return strings.Contains(filter, `"fixed builds" as $withdraw`)
 }
 
-// Webhook holds the facts about a build or a push from a GitHub or GitLab event.
+// Webhook holds the details of a build or a push, taken from a GitHub or GitLab event.
 type Webhook struct {
 	repo, branch string // where the commit was pushed
 	sha          string
@@ -100,8 +99,8 @@ type webhookPayload struct {
 	} `json:"object_attributes"`
 }
 
-// ParseWebhook reads a workflow run, check run, commit status, pipeline or push. For any other payload, it returns a
-// Webhook for which [Webhook.Overtakes] is always false, whether it is the receiver or the argument.
+// ParseWebhook parses the payload of a workflow run, check run, commit status, pipeline or push. For any other payload,
+// it returns a Webhook for which [Webhook.Overtakes] is always false, whether it is the receiver or the argument.
 func ParseWebhook(payload []byte) Webhook {
 	var p webhookPayload
 	_ = json.Unmarshal(payload, &p) // a field of an unexpected type stays empty

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Reach is the number of items after a failed build that are searched (REC-5.1).
+// Reach is how many of the items after a failed build are searched (REC-5.1).
 const Reach = 1000
 
 // Window holds the parsed webhooks of a failed build and of the items that follow it in its queue. It is reused from
@@ -38,8 +38,8 @@ func (w Window) From(failure inbox.Item) Window {
 // IsStale reports whether one of the items in the window makes its failure stale.
 func (w Window) IsStale() bool { return slices.ContainsFunc(w.events[1:], w.isMadeStaleBy) }
 
-// Missing returns which items the caller must still load and pass to [Window.With]: up to count
-// items of the queue, with ids greater than after.
+// Missing describes the items that the caller must still load and pass to [Window.With]: up to count items from the
+// queue, with ids greater than after.
 func (w Window) Missing() (after int64, count int) {
 	return w.events[len(w.events)-1].id, Reach + 1 - len(w.events)
 }

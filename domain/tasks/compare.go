@@ -15,7 +15,7 @@ type Job struct {
 	State  jobs.State
 }
 
-// Status describes what starting a run does with a task, or with a job whose task is gone. A dry run prints these
+// Status describes what happens, when a run starts, to a task or to a job whose task is gone. A dry run prints these
 // values.
 type Status string
 
@@ -37,18 +37,18 @@ func (s Status) Publishes() bool { return s == New || s == Edited }
 // Cancels reports whether the old job is deleted.
 func (s Status) Cancels() bool { return s == Edited || s == Closed || s == Removed }
 
-// Step is a row of a Plan.
+// Step is one entry in a [Plan].
 type Step struct {
 	Status Status
 	Task   Task  // zero if it was removed
 	Job    int64 // the id of the existing job; 0 for none
 	// HasNewDetails indicates that the lines below an open task differ from those in its job.
 	HasNewDetails bool
-	// HasNewSection indicates the same for the headings above it.
+	// HasNewSection indicates that the headings above an open task differ from those in its job.
 	HasNewSection bool
 }
 
-// Plan has a step for each open task in the file's order, and then one for each job that must be canceled.
+// Plan contains one step for each open task, in file order, followed by one for each job that must be canceled.
 type Plan []Step
 
 // Count returns how many steps have one of the statuses.

@@ -106,9 +106,9 @@ func (m *matching) pair(partOf func(identity) identity, choose choice) {
 	m.unmatched = slices.DeleteFunc(m.unmatched, func(job Job) bool { return isPaired[job.ID] })
 }
 
-// AmbiguousTitles returns the titles of a checklist's open tasks that have a duplicate under the same headings, each
-// title once (TASK-3.6). There is no way to tell which duplicate was added or deleted. If the plan shows all of them as
-// done, that no longer matters.
+// AmbiguousTitles returns the titles of a checklist's open tasks that have a duplicate under the same headings, listing
+// each title once (TASK-3.6). Such tasks are ambiguous because there is no way to tell which duplicate was added or
+// deleted. A title is omitted if the plan shows all of its duplicates as done, since the ambiguity no longer matters.
 func AmbiguousTitles(list List, plan Plan) (titles []string) {
 	if !list.IsChecklist {
 		return nil // its lines are a program's input, and cannot be reworded

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// OwnerPrefix followed by a queue name is the name of the state that stores its Owner.
+	// OwnerPrefix, followed by a queue name, names the state that stores the queue's [Owner].
 	OwnerPrefix = inbox.ReservedPrefix + "tasks/"
-	// LimitOwner owns the remembered limit that keeps all jobs of a file (TASK-2.2).
+	// LimitOwner is the owner name of the remembered limit that keeps all of a file's jobs (TASK-2.2).
 	LimitOwner = "tundish work --file"
 
 	maxSigns = 32
@@ -30,15 +30,15 @@ func nameFrom(text, fallback string) string {
 	return cmp.Or(domain.Truncate(strings.TrimLeft(strings.Join(words, "_"), "-."), 24), fallback)
 }
 
-// Project is where a runner works: a repository, or else a plain directory.
+// Project is where a runner works: either a repository or a plain directory.
 type Project struct {
 	Folder string `json:"folder"` // the main worktree, or the plain directory
-	// Signs holds digests of what the clones of a repository have in common. It is empty if there is no commit or
+	// Signs holds digests of the values that all clones of a repository share. It is empty if there is no commit and no
 	// remote.
 	Signs []string `json:"signs,omitempty"`
 }
 
-// NewProject returns the project in a directory. shared holds its repository's first commit and origin URL.
+// NewProject returns the project for a directory. shared holds the first commit and the origin URL of its repository.
 func NewProject(folder string, shared ...string) Project {
 	p := Project{Folder: folder}
 	for _, text := range shared {
@@ -49,8 +49,9 @@ func NewProject(folder string, shared ...string) Project {
 	return p
 }
 
-// Is reports whether two projects are the same directory or clones of the same repository. On a server, the same
-// directory is not enough for repositories, because machines share paths.
+// Is reports whether two projects are the same directory or clones of the same repository. If the database is on a
+// server, a matching directory is not enough to identify a repository, because different machines can use the same
+// path.
 func (p Project) Is(other Project, isOnServer bool) bool {
 	if areRepositories := len(p.Signs) > 0 && len(other.Signs) > 0; p.Folder == other.Folder && !(isOnServer && areRepositories) {
 		return true
@@ -67,7 +68,8 @@ type Owner struct {
 	Project    Project `json:"project"`
 }
 
-// After returns the owner to store in place of an earlier one. It still recognizes the earlier owner's clones.
+// After returns the owner to store in place of earlier. The result still recognizes clones of the earlier owner's
+// project.
 func (o Owner) After(earlier Owner) Owner {
 	signs := slices.Clone(earlier.Project.Signs)
 	for _, sign := range o.Project.Signs {
@@ -89,7 +91,7 @@ type Queue struct {
 }
 
 // IsReadOtherwise reports whether the queue has jobs for headings while the list has tasks for checkboxes, or vice
-// versa. No task would then find its job (TASK-5.2).
+// versa. In that case, no task could be matched to its job (TASK-5.2).
 func (q Queue) IsReadOtherwise(list List) bool {
 	return slices.ContainsFunc(q.Jobs, func(job Job) bool { return job.Key.IsSection != list.IsBySections })
 }
@@ -101,29 +103,30 @@ type Claim struct {
 	IsNamed    bool // the user has chosen the queue's name
 	IsOnServer bool
 
-	// These fields describe the queue's owner on this machine.
+	// These fields describe the state of the queue's owner as seen from this machine.
 	IsSameFile, IsFileGone, IsProjectGone bool
 }
 
 // abandonedAge is the number of idle seconds after which a queue without a file counts as abandoned.
 const abandonedAge = 30 * 24 * 3600
 
-// IsAbandoned reports whether the queue's file is gone, and its jobs are so old that an identical task in another file
-// is new work (TASK-2.4).
+// IsAbandoned reports whether the queue's file is gone and its jobs have been idle for so long that an identical task
+// in another file counts as new work (TASK-2.4).
 func (c Claim) IsAbandoned() bool { return c.IsFileGone && c.Queue.IdleFor >= abandonedAge }
 
-// Conflict is the reason why a runner may not use a queue.
+// Conflict is the reason that a runner may not use a queue.
 type Conflict uint8
 
 // The values of Conflict.
 const (
 	NoConflict   Conflict = iota
-	NotAFiles             // the name belongs to something other than a file
-	OtherFile             // it belongs to another file that still exists
-	OtherProject          // the queue has run elsewhere
+	NotAFiles             // the name is in use, but not by a file's queue
+	OtherFile             // the queue belongs to another file that still exists
+	OtherProject          // the queue has run in another project
 )
 
-// Conflict evaluates the claim (TASK-2.3). A queue that has a file's jobs but no owner, as after an import, is free.
+// Conflict returns the conflict, if any, that prevents the claim (TASK-2.3). A queue that contains a file's jobs but
+// has no owner, for example after an import, can be claimed.
 func (c Claim) Conflict() Conflict {
 	hasOwner := c.Queue.Version != 0
 	switch {
@@ -139,8 +142,8 @@ func (c Claim) Conflict() Conflict {
 	return NoConflict
 }
 
-// IsSameProject reports whether the claimant works where the queue has run. A plain directory gives up its queue if it
-// is gone, or if the file's own project lies within it.
+// IsSameProject reports whether the claimant works in the project in which the queue has run. If that project was a
+// plain directory, it also returns true when the directory no longer exists or contains the file's own project.
 func (c Claim) IsSameProject() bool {
 	owned, own := c.Queue.Owner.Project, c.Claimant.Project
 	rest, hasPrefix := strings.CutPrefix(own.Folder, owned.Folder)
@@ -148,8 +151,8 @@ func (c Claim) IsSameProject() bool {
 	return owned.Is(own, c.IsOnServer) || len(owned.Signs) == 0 && (c.IsProjectGone || ranAboveProject)
 }
 
-// IsCopy reports whether the queue belongs to the claimant's file under another name or path: in another worktree,
-// or before its repository was moved (TASK-2.4).
+// IsCopy reports whether the queue belongs to the claimant's file under another name or path, such as its path in
+// another worktree or its path before the repository was moved (TASK-2.4).
 func (c Claim) IsCopy() bool {
 	owner := c.Queue.Owner
 	isCounterpart := owner.InnerPath == c.Claimant.InnerPath && (owner.Repository == c.Claimant.Repository || c.IsFileGone)

@@ -8,13 +8,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// File limits.
+// Limits on a task file.
 const (
 	MaxTasks     = 10_000 // open tasks
 	MaxFileBytes = 8 << 20
 )
 
-// Parse returns the tasks in the content of the file with the given name (TASK-1). It stops reading once it finds more
+// Parse returns the tasks in a file, given its name and content (TASK-1). It stops reading as soon as it finds more
 // than MaxTasks open tasks.
 func Parse(name string, content []byte) (list List, _ error) {
 	text, err := textOf(name, content)

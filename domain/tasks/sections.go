@@ -17,7 +17,7 @@ type section struct {
 	firstLine, headingEnd int // the numbers of the heading's lines
 }
 
-// ParseSections is like [Parse], but its tasks are the headings that have checkboxes below them (TASK-5.1).
+// ParseSections is like [Parse], but treats each heading that has checkboxes below it as a task (TASK-5.1).
 func ParseSections(name string, content []byte) (List, error) {
 	text, err := textOf(name, content)
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// SplitJSONFilter reports whether a file is a single multi-line JSON document, whose fragments are not tasks
-// (TASK-1.5). If so, it returns a jq filter that yields the elements of the document's largest list, or else the whole
-// document.
+// SplitJSONFilter reports whether a file is a single multi-line JSON document, whose individual lines are not tasks
+// (TASK-1.5). If so, it returns a jq filter that yields the elements of the document's largest array, or the whole
+// document if it has none.
 func SplitJSONFilter(content []byte) (filter string, isDocument bool) {
 	content = bytes.TrimSpace(bytes.TrimPrefix(content, []byte("\uFEFF")))
 	if !bytes.ContainsAny(content, "\r\n") || !json.Valid(content) {

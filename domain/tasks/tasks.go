@@ -1,5 +1,5 @@
-// Package tasks implements the rules for tundish work --file. [Parse] finds the tasks in a file, [Compare] decides what
-// its queue lacks or no longer needs, and [Owner] ties a queue to one file and one project.
+// Package tasks implements the rules for tundish work --file. [Parse] finds the tasks in a file, [Compare] determines
+// which jobs must be added to or removed from its queue, and [Owner] ties a queue to one file and one project.
 //
 // No guide shows this package, so any release may change it.
 package tasks
@@ -23,7 +23,7 @@ const (
 	Unknown             // another mark, such as [-]
 )
 
-// Task is an outermost checkbox of a checklist, a heading with the checkboxes below it, or a line of a plain file.
+// Task is a top-level checkbox in a checklist, a heading with the checkboxes below it, or a line of a plain file.
 type Task struct {
 	Mark    Mark
 	Title   string // its first line, without the checkbox
@@ -37,14 +37,14 @@ type Task struct {
 type List struct {
 	Tasks       []Task
 	IsChecklist bool
-	// IsBySections indicates that the tasks are headings. HasTaskHeadings indicates that they are not, but probably
-	// should be.
+	// IsBySections indicates that each task is a heading. HasTaskHeadings indicates that the headings were not treated
+	// as tasks but probably should be.
 	IsBySections, HasTaskHeadings bool
-	// StrayBoxes holds the line number of each empty checkbox that will not run, even though it is not an example in a
-	// comment or a fenced code block.
+	// StrayBoxes holds the line numbers of the empty checkboxes that will not be run, excluding examples in comments
+	// and fenced code blocks.
 	StrayBoxes []int
-	// SkippedHeadings holds the headings that are not tasks and contain none, if the tasks are headings. The most
-	// questionable comes first.
+	// SkippedHeadings is set only if the tasks are headings. It holds the headings that neither are tasks nor contain
+	// any, starting with those that were most likely meant as tasks.
 	SkippedHeadings []string
 	// LooksStructured indicates that the lines of a plain file seem to be parts of one document.
 	LooksStructured bool
@@ -60,8 +60,8 @@ func (l List) Count(mark Mark) (count int) {
 	return count
 }
 
-// JobText returns what the program reads for a task. path is the file's path relative to the program's directory
-// (TASK-1.3).
+// JobText returns the text that the program receives for a task. path is the file's path relative to the program's
+// directory (TASK-1.3).
 func (l List) JobText(task Task, path string) string {
 	if !l.IsChecklist {
 		return task.Title
@@ -74,7 +74,8 @@ func (l List) JobText(task Task, path string) string {
 		"That file may have instructions that apply to it. Do only this task, and leave the file's other tasks alone."
 }
 
-// NumberOfJob returns the Number of the task whose job has the given payload. Only a checklist job has several lines.
+// NumberOfJob returns the Number of the task whose job has the given payload. Only jobs from a checklist have a number,
+// and they are recognized by having more than one line.
 func NumberOfJob(payload []byte) string {
 	var text string
 	mayHaveNumber := len(payload) > 1 && isDigit(payload[1])
@@ -91,7 +92,7 @@ func NumberOfJob(payload []byte) string {
 // Key identifies the task that a job came from. It is stored as the item's key, so that it stays with the job in
 // exports.
 type Key struct {
-	Title, Section, Details string // digests, which ignore white space; empty for an empty text
+	Title, Section, Details string // digests that ignore white space; empty if the text is empty
 	Occurrence              int    // how many earlier tasks of the file had the same title
 	IsSection               bool   // the task is a heading
 }

@@ -6,14 +6,14 @@ import (
 	"unicode"
 )
 
-// Ticks records which jobs have been checked off in a file during a run (TASK-3.4).
+// Ticks records which jobs have had their tasks checked off in the file during a run (TASK-3.4).
 type Ticks struct {
 	markOf map[int64]Mark // by job, if it has a task or an open twin
 
 	newOpen, newTicked []string // the words of the titles that have appeared since the start
 }
 
-// NewTicks matches the jobs to the current tasks. atStart holds the tasks with which the run began.
+// NewTicks matches the jobs to the current tasks. atStart holds the tasks as they were when the run began.
 func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
 	addedCopies := map[identity]int{} // by first line
 	isOpenAt := map[identity]bool{}   // by place
@@ -53,8 +53,8 @@ func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
 	return ticks
 }
 
-// Has reports whether a job's checkbox is no longer empty. Whoever checked it may also have struck through its title or
-// appended a comment. If the job could equally belong to an open task, it does not count as checked.
+// Has reports whether a job's checkbox is no longer empty. The task is recognized even if its title was also struck
+// through or had a comment appended. If the job could equally belong to an open task, it does not count as checked.
 func (t *Ticks) Has(job int64, title string) bool {
 	if mark, hasTask := t.markOf[job]; hasTask {
 		return mark != Open

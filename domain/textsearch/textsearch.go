@@ -16,8 +16,8 @@ import (
 
 // Matcher returns a function that reports whether an item's key or payload contains the given text, ignoring case.
 //
-// The text may have been copied from a screen, which indents JSON and decodes its strings, so a payload also matches if
-// it differs only in its escapes, or in the amount of white space.
+// The text may have been copied from a display that indents JSON and decodes its strings, so a payload also matches if
+// it differs only in its escape sequences or in the amount of white space.
 func Matcher(text string) func(inbox.Item) bool {
 	if text == "" {
 		return func(inbox.Item) bool { return true }
