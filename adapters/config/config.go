@@ -4,7 +4,7 @@
 // To read the source, start with keys.go, which lists the keys. The code in value.go parses the YAML and builds errors
 // that identify the file, line and key, and sources.go reads sources.yml in the same way.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package config
 
 import (

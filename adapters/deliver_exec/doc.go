@@ -1,7 +1,7 @@
 // Package deliverexec delivers each entry by running a program. It can also run programs as verifiers and ledgers
 // (OUT-15). To read the source, start with deliverer.go.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // A deliverer's program receives the entry as one line of compact JSON on standard input, which is then closed. It also
 // receives the worker's environment and these variables:

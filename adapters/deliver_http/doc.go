@@ -1,7 +1,7 @@
 // Package deliverhttp delivers entries by posting them to a web server (OUT-15). To read the source, start with
 // deliverer.go.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // Each send is one POST of the entry as JSON, with the entry's id as its Idempotency-Key. It uses HTTP/1.1 on a new
 // connection, which is closed afterward. Connections are not reused because, if one turned out to be broken, Go's HTTP

@@ -2,7 +2,7 @@
 // a row in a table in that database, and is moved to the inbox after the commit (LIB-8). See move.go for why each row
 // is published exactly once, and identity.go and follow.go for how a row reaches the right inbox.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package relay
 
 import (

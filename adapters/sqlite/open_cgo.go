@@ -3,7 +3,7 @@
 // Package sqlite opens a store with the SQLite driver that was selected at build time. It uses the C library if cgo is
 // enabled and the tundish_wasm build tag is not set, and the WebAssembly driver otherwise.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package sqlite
 
 import (

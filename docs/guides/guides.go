@@ -1,6 +1,6 @@
 // Package guides embeds the pages that tundish docs prints.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package guides
 
 import "embed"

@@ -1,7 +1,7 @@
 // Package advice formats a suggested fix for each front end: as flags in a shell, as the arguments of a call to one of
 // tundish's servers, or as Go code (SURE-7).
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package advice
 
 import (

@@ -2,7 +2,7 @@
 // (WEB-3.9). A front end keeps the [Version] of what it displays, and the transaction that performs the action calls
 // [Version.Check].
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package confirm
 
 import (

@@ -2,7 +2,7 @@
 // rules look these up in the table, so they do not need to refer to a specific forge or link in HTTP support. The
 // package also describes the servers that the user has configured.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package forges
 
 import (

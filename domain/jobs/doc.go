@@ -2,5 +2,5 @@
 // progress (counts.go), which jobs can be canceled (cancel.go), how a consumer takes them (consumer.go), and which ones
 // a session may receive (allowance.go).
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package jobs

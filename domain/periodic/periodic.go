@@ -1,7 +1,7 @@
 // Package periodic decides when the runs of a periodic job are published, and whether the next run can be expected on
 // time (LIB-12). All times are Unix seconds.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package periodic
 
 import (

@@ -2,7 +2,7 @@
 // own words (WATCH-7.4). It does not search for particular words. Regardless of what a log, review or name contains,
 // [Lines] prefixes each of its lines, and [Name] puts it in quotes unless its form is harmless.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package quote
 
 import (

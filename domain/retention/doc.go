@@ -5,7 +5,7 @@
 //   - It keeps, or "spares", dead letters and waiting jobs that are over the count limit (RET-6).
 //   - It applies the default limit in steps rather than on every publish (RET-7).
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // All functions are pure, and times are Unix seconds. Start with [Trim] in trim.go. Package app
 // reads the facts for a Trim, calls its methods in order, and stores the result.

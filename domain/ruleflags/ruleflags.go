@@ -1,7 +1,7 @@
 // Package ruleflags formats a subscription's rules as subscribe flags, changes individual rules, and detects rules that
 // their author probably did not intend (ASK-1, SURE-1).
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package ruleflags
 
 import (

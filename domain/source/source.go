@@ -1,7 +1,7 @@
 // Package source implements the pure rules for sources. A source repeatedly runs a command that lists events, and sends
 // the new ones to an agent. Without a command, it is a timer.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // Start with [Source] in source.go. [Source.Next] in memory.go decides what a run sends, based on the [Memory] that all
 // machines share. [Runs] in runs.go holds what one machine knows: when a source is due, and whether it keeps failing.

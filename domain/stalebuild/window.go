@@ -2,7 +2,7 @@
 // such as a run that has passed (REC-5). [Webhook.Overtakes] compares two items, and a [Window]
 // holds the items that a failure is compared with.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package stalebuild
 
 import (

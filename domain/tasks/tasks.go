@@ -1,7 +1,7 @@
 // Package tasks implements the rules for tundish work --file. [Parse] finds the tasks in a file, [Compare] determines
 // which jobs must be added to or removed from its queue, and [Owner] ties a queue to one file and one project.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package tasks
 
 import (

@@ -1,6 +1,6 @@
 // Package textsearch decides which items match a text search (WEB-6.6).
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package textsearch
 
 import (

@@ -2,7 +2,7 @@
 // credentials from the environment. It implements routes.Receivers, and is a separate package because it links in HTTP
 // support.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 package receivers
 
 import (

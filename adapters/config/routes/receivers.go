@@ -1,6 +1,6 @@
 // Package routes builds the outbox's routes from the configuration and from --deliver. Start with [Builder.Routes].
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // A route names its receiver, verifier and ledger with a string called a SPEC. A SPEC has two parts, the form and the
 // rest (see spec.go). In exec:PROGRAM, for example, the form is "exec" and the rest is PROGRAM. The caller supplies the

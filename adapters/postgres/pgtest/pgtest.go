@@ -1,6 +1,6 @@
 // Package pgtest starts a PostgreSQL server and a PgBouncer instance for tests.
 //
-// No guide shows this package, so any release may change it.
+// This package is not covered by the guides and may change in any release.
 //
 // Each test binary has its own server:
 //

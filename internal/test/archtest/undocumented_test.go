@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-const mayChange = "No guide shows this package, so any release may change it."
+const mayChange = "This package is not covered by the guides and may change in any release."
 
 // unmarkedPackages lists the importable packages that have no name in api/go.txt, but do not say that they may change.
 func unmarkedPackages(files []source, documentedNames []string) (found []string) {
