@@ -96,7 +96,7 @@ func (r *recorder) take(line string) string {
 	case e.Action == "output" && !strings.HasPrefix(e.Output, "=== "):
 		r.held[e.Package] = append(r.held[e.Package], e)
 	case e.Action == "fail" && e.Test != "":
-		r.results = append(r.results, result{failed, pkg, e.Test, ""})
+		r.results = append(r.results, result{failed, pkg, e.Test, r.lastMessage(e)})
 	case e.Action == "fail":
 		if !slices.ContainsFunc(only(r.results, failed), func(failure result) bool { return failure.pkg == pkg }) {
 			r.results = append(r.results, result{failed, pkg, "", "the package did not compile, or its tests did not finish"})
@@ -169,7 +169,18 @@ func (r *recorder) release(pkg string, wanted func(event) bool) []string {
 	return output
 }
 
-// reason finds why a test was skipped: in its last message, or in a script's last skip command.
+// lastMessage returns the last message of the test that an event is about. The output stays held.
+func (r *recorder) lastMessage(e event) string {
+	var output []string
+	for _, held := range r.held[e.Package] {
+		if held.Test == e.Test {
+			output = append(output, held.Output)
+		}
+	}
+	return reason(output)
+}
+
+// reason finds why a test failed or was skipped: in its last message, or in a script's last skip command.
 func reason(output []string) string {
 	var last string
 	for _, line := range output {

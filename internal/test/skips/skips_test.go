@@ -58,6 +58,9 @@ func TestResultsOfGoAreRecordedAndCounted(t *testing.T) {
 	if text, err := os.ReadFile(log); err != nil || !strings.Contains(string(text), "\nskipped\t"+sample+"\tTestSkips\tno moon tonight\n") {
 		t.Errorf("the log does not name the skipped test: %v\n%s", err, text)
 	}
+	if text, err := os.ReadFile(log); err != nil || !strings.Contains(string(text), "failed\t"+sample+"\tTestFails\twrong answer\n") {
+		t.Errorf("the log lacks the message of the failed test: %v\n%s", err, text)
+	}
 	want = "-run ^(TestNeedsRoot)$ ./" + sample + "\n"
 	if got, err := skips(t, "root", log); err != nil || got != want {
 		t.Errorf("root: %q, %v; want %q", got, err, want)
