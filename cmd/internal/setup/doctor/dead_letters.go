@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
+	"github.com/tundish-go/tundish/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -35,11 +36,15 @@ func (d *diagnosis) addDeadLetters(ctx context.Context, in *app.Internal, sub ap
 	}
 	remedy := "to try again: " + command("unpark", "--subscription", sub.Subscription)
 	canCancel := jobs.GrantsLeases(sub.Rules) && !sharesQueue(sub, all)
+	giveUp := "; to give up: "
+	if canCancel && includesTask(ctx, in, listed) {
+		giveUp = "; to give up, check off each task or remove it from its file, and then run: "
+	}
 	switch {
 	case canCancel && matchesScheduledNumber(ctx, in, listed):
-		remedy += "; to give up: " + command("cancel", "--yes")
+		remedy += giveUp + command("cancel", "--yes")
 	case canCancel:
-		remedy += "; to give up: " + command("cancel")
+		remedy += giveUp + command("cancel")
 	case len(sub.Subscribers) > 0:
 		remedy += "; to give up in this subscription only: " + command("ack", "--subscription", sub.Subscription, "--as", sub.Subscribers[0].Subscriber)
 	}
@@ -50,6 +55,19 @@ func (d *diagnosis) addDeadLetters(ctx context.Context, in *app.Internal, sub ap
 func sharesQueue(sub app.SubscriptionStatus, all []app.SubscriptionStatus) bool {
 	return slices.ContainsFunc(all, func(other app.SubscriptionStatus) bool {
 		return other.Queue == sub.Queue && other.Subscription != sub.Subscription
+	})
+}
+
+// includesTask reports whether one of the items came from a task file, in which case the next run would queue it again
+// after a cancel (TASK-3.5). If a lookup fails, cancel still prints that warning itself.
+func includesTask(ctx context.Context, in *app.Internal, deadLetters []inbox.Lease) bool {
+	return slices.ContainsFunc(deadLetters, func(lease inbox.Lease) bool {
+		view, err := in.Item(ctx, lease.Item)
+		if err != nil {
+			return false
+		}
+		_, isTask := tasks.KeyOf(view.Item.Key)
+		return isTask
 	})
 }
 
