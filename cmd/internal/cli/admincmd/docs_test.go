@@ -45,6 +45,22 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 	}
 }
 
+// Rules: CMD-0.18
+func TestHostTopicsPrintOnlyTheirOwnSection(t *testing.T) {
+	if len(hostsInGuide()) == 0 {
+		t.Fatal("no host has a section")
+	}
+	for _, host := range hostsInGuide() {
+		excerpt, _ := hostExcerpt(host.Name)
+		if !strings.Contains(excerpt, "--check") || strings.Count(excerpt, "\n## ") != 2 {
+			t.Errorf("%s: want the common steps and one more section, got:\n%s", host.Name, excerpt)
+		}
+		if !strings.Contains(sectionOf(excerpt, host.Title), "tundish init "+host.Name) {
+			t.Errorf("%s: the guide has no section %q with an init command", host.Name, host.Title)
+		}
+	}
+}
+
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first":   "read Security (tundish docs security) first",

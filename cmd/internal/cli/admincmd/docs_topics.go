@@ -76,10 +76,15 @@ func topics() (all []guide) {
 // currentTopic returns today's name of a topic, which may be a file's name, or a name that the docs of an earlier
 // release showed (CMD-0.18).
 func currentTopic(topic string) string {
-	name := strings.TrimPrefix(strings.TrimSuffix(topic, ".md"), "how-to-")
+	name := bareTopic(topic)
 	renamed := map[string]string{
 		"acknowledge": "jobs", "claims": "jobs", "care": "maintenance", "cli-reference": "configuration",
 		"library": "go", "publish": "queues", "team": "postgres",
 	}
 	return cmp.Or(renamed[name], cli.SectionTopics()[name], name)
+}
+
+// bareTopic returns a topic without its file extension or the prefix that earlier releases used.
+func bareTopic(topic string) string {
+	return strings.TrimPrefix(strings.TrimSuffix(topic, ".md"), "how-to-")
 }
