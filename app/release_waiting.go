@@ -112,21 +112,27 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	}
 
 	var last place
-	err := in.store.View(ctx, func(r txn.Reader) error {
-		now := in.now()
-		query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(now)), HeadsOnly: true}
-		return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-			if awaitsOnlyItsID(s, now) {
-				last = placeOf(s)
-			}
-			return true, nil
-		})
+	err := in.store.View(ctx, func(r txn.Reader) (err error) {
+		last, err = lastWaiting(r, queue, in.now())
+		return err
 	})
 	if err != nil || last == (place{}) {
 		return err
 	}
 	_, err = in.releaseThrough(ctx, queue, last, nil)
 	return err
+}
+
+// lastWaiting returns the place of a queue's last message that awaits only its id, or the zero place if there is none.
+func lastWaiting(r txn.Reader, queue string, now int64) (last place, _ error) {
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(now)), HeadsOnly: true}
+	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+		if awaitsOnlyItsID(s, now) {
+			last = placeOf(s)
+		}
+		return true, nil
+	})
+	return last, err
 }
 
 // numberWaitingFor is numberWaiting for the queue of a subscriber's subscription.
