@@ -24,8 +24,12 @@ type idleConsumer struct {
 }
 
 func startIdleConsumer(t *testing.T, canAwait bool) idleConsumer {
+	return startIdleConsumerWith(t, canAwait, storage.Shortcuts{})
+}
+
+func startIdleConsumerWith(t *testing.T, canAwait bool, shortcuts storage.Shortcuts) idleConsumer {
 	c := idleConsumer{t: t, waiters: make(chan *storage.Waiter, 100), starts: make(chan time.Time)}
-	store := &reportingStore{Store: memory.New().Open()}
+	store := &reportingStore{Store: memory.New().Open(), can: storage.Capabilities{Shortcuts: shortcuts}}
 	if canAwait {
 		store.can.Await = func(_ context.Context, w *storage.Waiter) { c.waiters <- w }
 	}
@@ -100,6 +104,38 @@ func TestWakeupStartsAJobBeforeTheNextPoll(t *testing.T) {
 			t.Errorf("an expected job waited %v", delay)
 		}
 	})
+}
+
+// Rules: PG-11.5
+func TestConsumerPollsBeforeItsTurnOnlyAfterAShortWait(t *testing.T) {
+	for wait, want := range map[time.Duration]string{10 * time.Millisecond: "poll", 50 * time.Millisecond: "turn"} {
+		synctest.Test(t, func(t *testing.T) {
+			calls := make(chan string, 100)
+			c := startIdleConsumerWith(t, true, storage.Shortcuts{
+				Poll: func(context.Context, inbox.BoundSubscription, int64) (storage.Prospect, bool, error) {
+					calls <- "poll"
+					return storage.Prospect{}, true, nil
+				},
+				TakeTurn: func(context.Context, storage.OptimisticTurn) (storage.TurnOutcome, error) {
+					calls <- "turn"
+					return storage.TurnOutcome{Stored: true}, nil
+				},
+			})
+			waiter := <-c.waiters
+			<-time.After(wait)
+			for synctest.Wait(); len(calls) > 0; {
+				<-calls
+			}
+
+			waiter.Wake(storage.Added)
+			if synctest.Wait(); len(calls) != 1 {
+				t.Fatalf("a wake-up after %v caused %d calls, want one", wait, len(calls))
+			}
+			if got := <-calls; got != want {
+				t.Errorf("a wake-up after %v caused a %s, want a %s", wait, got, want)
+			}
+		})
+	}
 }
 
 // Rules: PG-11.2, PG-11.5
