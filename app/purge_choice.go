@@ -2,7 +2,7 @@ package app
 
 import (
 	"context"
-	"hash/maphash"
+	"hash/fnv"
 
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -101,12 +101,16 @@ type content struct{ key, payload uint64 }
 // contentCounts has the number of messages with each content.
 type contentCounts map[content]int
 
-var contentSeed = maphash.MakeSeed()
-
 func contentOf(item inbox.Item) content {
-	c := content{payload: maphash.Bytes(contentSeed, item.Payload)}
+	c := content{payload: hashOf(item.Payload)}
 	if item.Key != nil {
-		c.key = maphash.String(contentSeed, *item.Key)
+		c.key = hashOf([]byte(*item.Key))
 	}
 	return c
+}
+
+func hashOf(data []byte) uint64 {
+	hash := fnv.New64a()
+	_, _ = hash.Write(data)
+	return hash.Sum64()
 }
