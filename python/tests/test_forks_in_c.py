@@ -29,7 +29,8 @@ def fork():
 """
 
 BEGINNING = """
-import asyncio, os, signal, sys, threading, time
+import asyncio, logging, os, signal, sys, threading, time
+logging.getLogger("asyncio").setLevel(logging.ERROR)  # on a busy machine, it warns about slow callbacks
 box = tundish.open(sys.argv[1], name="w")
 box.publish("q", "before")
 child = box._core.child
