@@ -68,8 +68,8 @@ type LoginList struct {
 // TokenSources describes where to find a forge's token if the configuration does not specify a token file (WATCH-3).
 type TokenSources struct {
 	Variables []string
-	// ServerVariable is the environment variable that specifies which server Variables apply to. If it is empty, they
-	// apply to any server.
+	// ServerVariable names the environment variable that specifies which server Variables apply to. If this field is
+	// empty, they apply to any server.
 	ServerVariable string
 	// Cloud lists the servers that the forge's vendor runs; a leading dot matches all subdomains. These servers use
 	// CloudVariables instead of Variables, and their API host is the server name prefixed with "api.".

@@ -27,8 +27,8 @@ func (h History) OfAttempt(l Lease) (_ Failure, found bool) {
 }
 
 // LastError returns the most recent error in the current round of the lease's job. For a dead job, this is the error
-// that caused it to be parked. An earlier attempt's error is returned only for a job that was parked before tundish
-// began recording lost leases (ACK-4.6).
+// that caused it to be parked, unless it was parked before tundish began recording lost leases. In that case, it may be
+// an earlier attempt's error (ACK-4.6).
 func (h History) LastError(l Lease, isDead bool) (_ Failure, found bool) {
 	if cause, isRecorded := h.OfAttempt(l); isDead && isRecorded {
 		cause.Error = cmp.Or(cause.Error, NoReasonText)

@@ -51,10 +51,11 @@ type (
 	Retried struct {
 		Resend bool // send it even if its outcome is unknown
 	}
-	// Swept carries the ledger's answers about an entry in error. It is produced by a sweep, the periodic pass in which
-	// a worker reexamines such entries.
+	// Swept carries the ledger's answers about an entry in error. It is produced by a sweep, which reexamines such
+	// entries, either periodically in a worker or on request.
 	Swept struct{ Ledger Ledger }
-	// Reached reports that a sweep found the receiver reachable, so an entry in error should be verified again.
+	// Reached asks for an entry in error to be verified again. A sweep produces it when its caller reports that the
+	// receiver is reachable.
 	Reached struct{}
 	// Parked reports that a person has parked the entry's workspace.
 	Parked struct{ Reason string }

@@ -66,7 +66,8 @@ func FailedOverWorkspaces(entries []Entry, holdReasons map[string]string) (works
 }
 
 // MayUnparkAfterFailover reports whether a worker may unpark a workspace that release 0.4.0 parked after a failover.
-// The worker must first wait one lease duration, for the reason given at [DecideAfterFailover].
+// The route must be able to prevent duplicates, and the worker must first wait one lease duration, for the reason given
+// at [DecideAfterFailover].
 func MayUnparkAfterFailover(p Policy, hold Hold, now time.Time) bool {
 	leasesHaveEnded := !now.Before(hold.Since.Add(p.Config.LeaseTTL))
 	return hold.Reason == ReasonFailover && p.CanPreventRepeats() && leasesHaveEnded

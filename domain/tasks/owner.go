@@ -33,8 +33,8 @@ func nameFrom(text, fallback string) string {
 // Project is where a runner works: either a repository or a plain directory.
 type Project struct {
 	Folder string `json:"folder"` // the main worktree, or the plain directory
-	// Signs holds digests of the values that all clones of a repository share. It is empty if there is no commit and no
-	// remote.
+	// Signs holds digests of the values by which clones of a repository are recognized. It is empty if there is no
+	// commit and no remote.
 	Signs []string `json:"signs,omitempty"`
 }
 

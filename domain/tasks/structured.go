@@ -11,8 +11,8 @@ import (
 )
 
 // SplitJSONFilter reports whether a file is a single multi-line JSON document, whose individual lines are not tasks
-// (TASK-1.5). If so, it returns a jq filter that yields the elements of the document's largest array, or the whole
-// document if it has none.
+// (TASK-1.5). If so, it returns a jq filter that yields the elements of the document if it is an array, or else of
+// its largest top-level array. If there is no such array, the filter yields the whole document.
 func SplitJSONFilter(content []byte) (filter string, isDocument bool) {
 	content = bytes.TrimSpace(bytes.TrimPrefix(content, []byte("\uFEFF")))
 	if !bytes.ContainsAny(content, "\r\n") || !json.Valid(content) {

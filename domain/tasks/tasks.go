@@ -23,7 +23,8 @@ const (
 	Unknown             // another mark, such as [-]
 )
 
-// Task is a top-level checkbox in a checklist, a heading with the checkboxes below it, or a line of a plain file.
+// Task is a checkbox that is not nested under another checkbox, a heading with the checkboxes below it, or a line of a
+// plain file.
 type Task struct {
 	Mark    Mark
 	Title   string // its first line, without the checkbox
