@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// UnfilteredPrefix, followed by a subscription name, names a state that is created when a worker without a filter
+// UnfilteredPrefix followed by a subscription name names a state that is created when a worker without a filter
 // starts on that subscription. Such a worker expects every item, even if it has not received one yet.
 const UnfilteredPrefix = "unfiltered worker "
 

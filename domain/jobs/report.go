@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LedgerPrefix, followed by a subscription name, names the state that stores the subscription's [Ledger].
+// LedgerPrefix followed by a subscription name names the state that stores the subscription's [Ledger].
 const LedgerPrefix = "finished jobs "
 
 const (

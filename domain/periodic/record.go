@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// StatePrefix, followed by the ID of a periodic job, names the state that stores the job's [Record].
+// StatePrefix followed by the ID of a periodic job names the state that stores the job's [Record].
 const StatePrefix = "tundish-periodic/"
 
 // ID returns the identifier of the periodic job with the given queue and key, as 32 hexadecimal digits.

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// OwnerPrefix, followed by a queue name, names the state that stores the queue's [Owner].
+	// OwnerPrefix followed by a queue name names the state that stores the queue's [Owner].
 	OwnerPrefix = inbox.ReservedPrefix + "tasks/"
 	// LimitOwner is the owner name of the remembered limit that keeps all of a file's jobs (TASK-2.2).
 	LimitOwner = "tundish work --file"
