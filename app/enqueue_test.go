@@ -33,14 +33,13 @@ type enqueuer struct {
 type enqueuingStore struct {
 	*memory.Store
 	views, updates, enqueues atomic.Int64
-	refusedPublishes         atomic.Int64
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
 	beforeUpdate             func()
 }
 
 func (s *enqueuingStore) Capabilities() storage.Capabilities {
-	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue, Publish: s.refusePublish}}
+	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue}}
 }
 
 func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error) error {
@@ -57,11 +56,6 @@ func (s *enqueuingStore) Update(ctx context.Context, fn func(storage.Writer) err
 		s.beforeUpdate()
 	}
 	return s.Store.Update(ctx, fn)
-}
-
-func (s *enqueuingStore) refusePublish(context.Context, storage.OptimisticPublish) (storage.PublishOutcome, error) {
-	s.refusedPublishes.Add(1)
-	return storage.PublishOutcome{Tried: true}, nil
 }
 
 func (s *enqueuingStore) enqueue(ctx context.Context, request storage.EnqueueRequest) (storage.EnqueueOutcome, error) {
@@ -233,20 +227,6 @@ func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
 		e.wait(4 * time.Second)
 		e.awaitsIDs(0)
 	})
-}
-
-// Rules: LIB-18.4
-func TestNumberingIsOptimisticOnlyForAFewMessages(t *testing.T) {
-	for messages, want := range map[int]int64{3: 1, 2 * inbox.MaxRelease: 0} {
-		withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-			payloads := e.enqueue(1, messages)
-			e.FinishEnqueues()
-			e.hasItems(payloads...)
-			if got := e.store.refusedPublishes.Load(); got != want {
-				e.t.Errorf("%d optimistic attempts for %d messages, want %d", got, messages, want)
-			}
-		})
-	}
 }
 
 func (e *enqueuer) awaitsIDs(want int) {

@@ -18,23 +18,15 @@ func (p place) isBefore(other place) bool {
 	return p.at < other.at || p.at == other.at && p.number < other.number
 }
 
-// largeBatch is the number of due messages from which a regular transaction releases them. Its extra round trips matter
-// little then. A server refuses an optimistic publish only after it has done the work, and it keeps refusing while a
-// full queue drops items.
-const largeBatch = 32
-
-// firstDue returns the place of a queue's first due message, or the highest place if there is none. It also counts
-// the due messages, up to largeBatch.
-func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, count int, _ error) {
+// firstDue returns the place of a queue's first due message, or the highest place if there is none.
+func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
 	first = place{at: math.MaxInt64, number: math.MaxInt64}
-	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: largeBatch, HeadsOnly: true}
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
 	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-		if count++; count == 1 {
-			first = placeOf(s)
-		}
-		return true, nil
+		first = placeOf(s)
+		return false, nil
 	})
-	return first, count, err
+	return first, err
 }
 
 // backlogWatch lets a process see that another is releasing a queue's messages, and leave them to it. Waiting for the
@@ -51,13 +43,11 @@ func (w *backlogWatch) seesOthers(first place) bool {
 }
 
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
-// transactions as that takes. With a watch, it stops as soon as others do that work. It returns the place of
-// the first message that is still due.
+// transactions as that takes. With a watch, it stops as soon as others do that work. It returns [Inbox.firstDue].
 func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place, watch *backlogWatch) (next place, _ error) {
 	for {
-		var dueCount int
 		err := in.store.View(ctx, func(r txn.Reader) (err error) {
-			next, dueCount, err = in.firstDue(r, queue)
+			next, err = in.firstDue(r, queue)
 			return err
 		})
 		if err != nil {
@@ -69,11 +59,11 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 		}
 
 		isSuperseded := false // while this process waited for the lock
-		err = in.releaseBatch(ctx, queue, dueCount, func(r txn.Reader) (bool, error) {
+		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (bool, error) {
 			if watch == nil {
 				return false, nil
 			}
-			first, _, err := in.firstDue(r, queue)
+			first, err := in.firstDue(r, queue)
 			isSuperseded = next.isBefore(first)
 			return isSuperseded, err
 		})
@@ -90,14 +80,20 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 	}
 }
 
-// releaseBatch is [Inbox.releaseQueue] for a caller that knows how many messages are due. A regular transaction first
-// calls skips, as in [insertion].
-func (in *Inbox) releaseBatch(ctx context.Context, queue string, dueCount int, skips func(txn.Reader) (bool, error)) error {
-	if dueCount < largeBatch {
+// regularReleaseSeconds is how long releaseBatch does without optimistic publishes after a refusal.
+const regularReleaseSeconds = 10
+
+// releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
+// done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
+// A regular transaction first calls skips, as in [insertion].
+func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
+	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
+	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
 		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
 		if stored || err != nil {
 			return err
 		}
+		in.releaseRefusedAt.Store(in.now())
 	}
 	return in.releaseRegularly(ctx, queue, skips)
 }
