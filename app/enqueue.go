@@ -40,6 +40,7 @@ func (in *Inbox) Enqueue(ctx context.Context, m Message) error {
 
 	if draft.needsNoLock() && in.enqueuesWithoutLock() {
 		in.retainer.TryLeaveLimits(ctx, draft.queue)
+		in.enqueued.awaitPause(ctx, draft.queue)
 		call := &enqueueCall{draft: draft}
 		if err := in.enqueues.Do(ctx, call, 1, len(draft.payload)); err != nil {
 			return err
@@ -72,8 +73,10 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 		request.Messages = append(request.Messages, call.draft.Scheduled(now))
 	}
 
+	begun := time.Now()
 	// Even with an error, done says whether the request was tried, and the messages may have been stored.
 	done, err := in.store.Enqueue(ctx, request)
+	commitTime := time.Since(begun)
 	if !done.Stored && !errors.Is(err, storage.ErrUnknown) {
 		if done.Tried && ctx.Err() == nil {
 			in.enqueueMisses.add(in.now())
@@ -87,7 +90,7 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 	}
 	for _, call := range calls {
 		call.isStored = done.Stored
-		in.awaitID(call.draft.queue, last) //nolint:contextcheck // the numbering must outlive this call
+		in.awaitID(call.draft.queue, last, commitTime) //nolint:contextcheck // the numbering must outlive this call
 	}
 	return done.Stored, err
 }

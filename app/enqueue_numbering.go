@@ -7,20 +7,21 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 const (
-	// numberingPause is the longest time between two checks of the enqueued messages. A check numbers those that were
-	// already waiting at the previous one. So it takes no lock while workers keep up, and no message waits for much
-	// longer than two pauses (LIB-18.4).
-	numberingPause = 400 * time.Millisecond
-	// checksLeftToOthers is how many checks a process skips after it has seen another one number a backlog. On a busy
-	// server, a batch can take longer than a pause, and the other would seem to have stopped.
-	checksLeftToOthers = 3
+	// overdueTime is how long workers have to number a message before this Inbox may. So it takes no lock while they
+	// keep up.
+	overdueTime = 250 * time.Millisecond
+	// numberingPause and overdueTime together are the longest time between two checks of the enqueued messages. A
+	// message that is not yet overdue at one check is numbered at the next, and so within a second (LIB-18.4).
+	numberingPause = 450 * time.Millisecond
 	// maxNumberingPause limits the pause, which doubles after each failure.
 	maxNumberingPause = 8 * time.Second
 	// lastNumberingTime limits how long FinishEnqueues waits for the store.
@@ -39,13 +40,13 @@ type enqueuedQueues struct {
 type enqueuedQueue struct {
 	slot chan struct{} // a semaphore that admits one goroutine that numbers messages
 
-	all      enqueuedPrefix // all messages so far
-	overdue  enqueuedPrefix // those that the next check numbers
-	numbered int64          // the messages up to this count have become items
+	all      enqueuedPrefix   // all messages so far
+	overdue  []enqueuedPrefix // those that should have had their ids at the latest checks, ending with the next check
+	numbered int64            // the messages up to this count have become items
 
-	// Only the checks use these, so they need no lock.
-	watch        backlogWatch
-	checksToSkip int
+	first       place     // the queue's first due message when it was last read
+	lag         int       // see [inbox.EnqueuePause]
+	pausedUntil time.Time // Enqueue starts no commit before this
 }
 
 // enqueuedPrefix stands for the first messages that an Inbox has enqueued to a queue.
@@ -62,20 +63,21 @@ type numberingRun struct {
 }
 
 // awaitID notes that this Inbox has enqueued a message, and makes sure that it gets its id soon. The message has the
-// place end, or an earlier one.
-func (in *Inbox) awaitID(queue string, end place) {
+// place end, or an earlier one. commitTime is how long it took to store it.
+func (in *Inbox) awaitID(queue string, end place, commitTime time.Duration) {
 	e := in.enqueued
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	q := e.byName[queue]
 	if q == nil {
-		q = &enqueuedQueue{slot: make(chan struct{}, 1), overdue: enqueuedPrefix{count: 1, end: end}}
+		q = &enqueuedQueue{slot: make(chan struct{}, 1)}
 		e.byName[queue] = q
 	}
 	q.all.count++
 	if q.all.end.isBefore(end) {
 		q.all.end = end
 	}
+	q.pausedUntil = time.Now().Add(inbox.EnqueuePause(q.lag, commitTime))
 
 	if e.running == nil {
 		ctx, cancel := context.WithCancel(context.Background())
@@ -90,10 +92,30 @@ func (in *Inbox) awaitID(queue string, end place) {
 	}
 }
 
+// awaitPause slows Enqueue down while the numbering of a queue is behind (LIB-18.8). It leaves most of the time until
+// the deadline for storing the message.
+func (e *enqueuedQueues) awaitPause(ctx context.Context, queue string) {
+	var pause time.Duration
+	e.mu.Lock()
+	if q := e.byName[queue]; q != nil {
+		pause = time.Until(q.pausedUntil)
+	}
+	e.mu.Unlock()
+
+	if deadline, ok := ctx.Deadline(); ok {
+		pause = min(pause, time.Until(deadline)/4)
+	}
+	if pause > 0 {
+		sleep(ctx, pause)
+	}
+}
+
 // keepNumbering checks the queues until no message waits. When pauses ends, it makes one last check of all messages.
 func (in *Inbox) keepNumbering(ctx, pauses context.Context) {
 	for pause := numberingPause; ; {
-		sleep(pauses, pause-rand.N(pause/2)) // one process numbers the messages of all, so they should not check together
+		sleep(pauses, pause-rand.N(pause/4)) // one process numbers the messages of all, so they should not check together
+		in.enqueued.markOverdue()
+		sleep(pauses, overdueTime)
 		isLast := pauses.Err() != nil
 		err := in.numberOverdue(ctx, isLast)
 		isClosed := errors.Is(err, storage.ErrClosed)
@@ -124,32 +146,96 @@ func (e *enqueuedQueues) endRun(givesUp bool) bool {
 	return true
 }
 
-// numberOverdue is one check. With all, it also numbers the messages that have been enqueued since the previous one.
-// Otherwise it leaves a backlog to a process that is numbering it already.
-func (in *Inbox) numberOverdue(ctx context.Context, all bool) error {
+// markOverdue chooses the messages that should have their ids at the next check.
+func (e *enqueuedQueues) markOverdue() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, q := range e.byName {
+		q.overdue = append(q.overdue[max(0, len(q.overdue)-inbox.MaxEnqueueLag):], q.all)
+	}
+}
+
+// numberOverdue checks each queue once. With all, it also numbers the messages that are not overdue yet.
+func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure error) {
 	e := in.enqueued
 	e.mu.Lock()
-	queues, overdue := maps.Clone(e.byName), map[string]enqueuedPrefix{}
-	for name, q := range queues {
-		overdue[name], q.overdue = q.overdue, q.all
-		if all {
-			overdue[name] = q.all
-		}
-	}
+	queues := maps.Clone(e.byName)
 	e.mu.Unlock()
 
-	var firstFailure error
 	for name, q := range queues {
-		watch := &q.watch
 		if all {
-			watch = nil
-		} else if q.checksToSkip > 0 {
-			q.checksToSkip--
-			continue
+			firstFailure = cmp.Or(firstFailure, in.numberEnqueued(ctx, name))
+		} else {
+			firstFailure = cmp.Or(firstFailure, in.checkQueue(ctx, name, q))
 		}
-		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name], watch))
 	}
 	return firstFailure
+}
+
+// checkQueue numbers a queue's messages if any is overdue, and measures how far the numbering lags.
+func (in *Inbox) checkQueue(ctx context.Context, queue string, q *enqueuedQueue) error {
+	e := in.enqueued
+	lag := 0
+	defer func() { e.setLag(q, lag) }()
+
+	before := e.copyOf(q)
+	if before.missedChecks() == 0 {
+		return nil
+	}
+	first, _, err := in.firstDue(ctx, queue, 1)
+	if err != nil {
+		return err
+	}
+	e.noteNumbered(queue, q, first, append(slices.Clip(before.overdue), before.all)...)
+	after := e.copyOf(q)
+	if after.missedChecks() == 0 {
+		return nil
+	}
+
+	// Waiting for the lock behind another process would not help, and would slow that process down, because a server
+	// keeps deleted rows for each waiting transaction.
+	isTaken, err := in.store.IsChoreTaken(ctx, numberingChore(queue))
+	if err != nil {
+		return err
+	}
+	if isTaken {
+		lag = after.missedChecks() - 1
+		if isStuck := before.first == first; isStuck { // enqueuing more slowly would not help
+			lag = before.lag / 2
+		}
+		return nil
+	}
+
+	begun := time.Now()
+	if err := in.numberEnqueued(ctx, queue); err != nil {
+		return err
+	}
+	if hasCausedBacklog := after.all.count-after.numbered > inbox.MaxBacklogRelease; hasCausedBacklog {
+		lag = int(time.Since(begun) / numberingPause)
+	}
+	return nil
+}
+
+// missedChecks counts the latest checks whose overdue messages are not known to have their ids.
+func (q *enqueuedQueue) missedChecks() (count int) {
+	for _, prefix := range q.overdue {
+		if prefix.count > q.numbered {
+			count++
+		}
+	}
+	return count
+}
+
+func (e *enqueuedQueues) copyOf(q *enqueuedQueue) enqueuedQueue {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return *q
+}
+
+func (e *enqueuedQueues) setLag(q *enqueuedQueue, lag int) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	q.lag = lag
 }
 
 // numberEnqueued turns all messages that this Inbox has enqueued to a queue into items, so that the caller's next
@@ -157,57 +243,48 @@ func (in *Inbox) numberOverdue(ctx context.Context, all bool) error {
 func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 	e := in.enqueued
 	e.mu.Lock()
-	q, all := e.byName[queue], enqueuedPrefix{}
+	q, through := e.byName[queue], enqueuedPrefix{}
 	if q != nil {
-		all = q.all
+		through = q.all
 	}
 	e.mu.Unlock()
-
 	if q == nil {
 		return nil
 	}
-	return in.numberEnqueuedThrough(ctx, queue, q, all, nil)
-}
 
-// numberEnqueuedThrough is [Inbox.releaseThrough], unless another goroutine has done that meanwhile. It forgets the
-// queue if no message is left.
-func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix, watch *backlogWatch) error {
 	select {
 	case q.slot <- struct{}{}:
 		defer func() { <-q.slot }()
 	case <-ctx.Done(): // the store returns its error for that
 	}
-
-	e := in.enqueued
 	e.mu.Lock()
 	isDone, all := q.numbered >= through.count, q.all
 	e.mu.Unlock()
-	if isDone {
-		if watch != nil { // what others release before the next check need not be a backlog
-			*watch = backlogWatch{}
-		}
+	if isDone { // by the goroutine that had the slot
 		return nil
 	}
 
-	next, err := in.releaseThrough(ctx, queue, through.end, watch)
-	if err != nil {
-		return err
+	first, err := in.releaseThrough(ctx, queue, through.end)
+	if err == nil {
+		e.noteNumbered(queue, q, first, through, all)
 	}
-	if isLeftToOthers := !through.end.isBefore(next); isLeftToOthers {
-		q.checksToSkip = checksLeftToOthers
-		return nil
-	}
+	return err
+}
 
+// noteNumbered records which of the prefixes have become items, given the queue's first due message. That must have been
+// read after the prefixes were enqueued. It forgets the queue if no message is left.
+func (e *enqueuedQueues) noteNumbered(queue string, q *enqueuedQueue, first place, prefixes ...enqueuedPrefix) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if all.end.isBefore(next) {
-		through = all
+	q.first = first
+	for _, prefix := range prefixes {
+		if prefix.end.isBefore(first) {
+			q.numbered = max(q.numbered, prefix.count)
+		}
 	}
-	q.numbered = max(q.numbered, through.count)
 	if q.numbered == q.all.count && e.byName[queue] == q {
 		delete(e.byName, queue)
 	}
-	return nil
 }
 
 // FinishEnqueues assigns ids to the enqueued messages that do not have one yet, and stops the goroutine that normally

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -35,11 +34,14 @@ type enqueuingStore struct {
 	views, updates, enqueues atomic.Int64
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
-	beforeUpdate             func()
+	isChoreTaken             atomic.Bool  // by another process
+	chores                   atomic.Int64 // the updates that have named one
+	commitTime, updateTime   time.Duration
 }
 
 func (s *enqueuingStore) Capabilities() storage.Capabilities {
-	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue}}
+	isChoreTaken := func(context.Context, string) (bool, error) { return s.isChoreTaken.Load(), nil }
+	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue, IsChoreTaken: isChoreTaken}}
 }
 
 func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error) error {
@@ -52,9 +54,10 @@ func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error
 
 func (s *enqueuingStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
 	s.updates.Add(1)
-	if s.beforeUpdate != nil {
-		s.beforeUpdate()
+	if storage.Chore(ctx) != "" {
+		s.chores.Add(1)
 	}
+	time.Sleep(s.updateTime) // in a bubble
 	return s.Store.Update(ctx, fn)
 }
 
@@ -63,6 +66,7 @@ func (s *enqueuingStore) enqueue(ctx context.Context, request storage.EnqueueReq
 	if s.refuses.Load() {
 		return storage.EnqueueOutcome{Tried: true}, nil
 	}
+	time.Sleep(s.commitTime) // in a bubble
 	done := storage.EnqueueOutcome{Tried: true, Stored: true, At: time.Now().Unix()}
 	err := s.Store.Update(ctx, func(w storage.Writer) (err error) {
 		for _, m := range request.Messages {
@@ -195,51 +199,25 @@ func TestNumberingTakesNoLockWhileOthersKeepUp(t *testing.T) {
 	})
 }
 
-// Rules: LIB-18.4
-func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		other, err := app.NewInternal(app.Options{Store: e.store.Store, Expressions: jq.New(), Payloads: payload.New()})
-		if err != nil {
-			e.t.Fatal(err)
-		}
-		releaseBatch := func() {
-			if _, err := other.Publish(e.t.Context(), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
-				e.t.Error(err)
-			}
-		}
-
-		e.store.beforeUpdate = sync.OnceFunc(releaseBatch) // the other gets the lock first
-		e.enqueue(1, 6*inbox.MaxRelease)
-		for e.store.updates.Load() == 0 {
-			e.wait(time.Millisecond)
-		}
-		e.awaitsIDs(5 * inbox.MaxRelease)
-
-		for range 4 {
-			releaseBatch()
-			e.wait(500 * time.Millisecond)
-		}
-		e.awaitsIDs(inbox.MaxRelease)
-		if n := e.store.updates.Load(); n != 1 {
-			e.t.Errorf("the inbox has taken the lock %d times", n)
-		}
-
-		e.wait(4 * time.Second)
-		e.awaitsIDs(0)
+// waiting returns how many messages await their ids.
+func (e *enqueuer) waiting() (count int) {
+	e.t.Helper()
+	err := e.store.Store.View(e.t.Context(), func(r storage.Reader) error {
+		return r.Scheduled(storage.ScheduleQuery{Queue: "q"}, func(inbox.Scheduled) (bool, error) {
+			count++
+			return true, nil
+		})
 	})
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	return count
 }
 
 func (e *enqueuer) awaitsIDs(want int) {
 	e.t.Helper()
-	got := 0
-	err := e.store.Store.View(e.t.Context(), func(r storage.Reader) error {
-		return r.Scheduled(storage.ScheduleQuery{Queue: "q"}, func(inbox.Scheduled) (bool, error) {
-			got++
-			return true, nil
-		})
-	})
-	if err != nil || got != want {
-		e.t.Errorf("%d messages await their ids, with the error %v; want %d", got, err, want)
+	if got := e.waiting(); got != want {
+		e.t.Errorf("%d messages await their ids; want %d", got, want)
 	}
 }
 

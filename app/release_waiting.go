@@ -18,84 +18,48 @@ func (p place) isBefore(other place) bool {
 	return p.at < other.at || p.at == other.at && p.number < other.number
 }
 
-// firstDue returns the place of a queue's first due message, or the highest place if there is none.
-func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
+// firstDue returns the place of a queue's first due message, or the highest place if there is none. It also counts the
+// due messages, up to maxCount.
+func (in *Inbox) firstDue(ctx context.Context, queue string, maxCount int) (first place, count int, _ error) {
 	first = place{at: math.MaxInt64, number: math.MaxInt64}
-	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
-	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-		first = placeOf(s)
-		return false, nil
+	err := in.store.View(ctx, func(r txn.Reader) error {
+		query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: maxCount, HeadsOnly: true}
+		return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+			if count == 0 {
+				first = placeOf(s)
+			}
+			count++
+			return true, nil
+		})
 	})
-	return first, err
+	return first, count, err
 }
 
-// backlogWatch lets a process see that another is releasing a queue's messages, and leave them to it. Waiting for the
-// lock would not help, and would slow the other down, because a server keeps deleted rows for each waiting transaction.
-type backlogWatch struct {
-	first place // the first due message at the previous look; zero if there was none, or this process has released it
-}
-
-// seesOthers records the first due message, and reports whether others have released any since the previous look.
-func (w *backlogWatch) seesOthers(first place) bool {
-	hasAdvanced := w.first != (place{}) && w.first.isBefore(first)
-	w.first = first
-	return hasAdvanced
-}
+// numberingChore returns the name under which a transaction numbers a queue's backlog: see [storage.WithChore].
+func numberingChore(queue string) string { return "number " + queue }
 
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
-// transactions as that takes. With a watch, it stops as soon as others do that work. It returns [Inbox.firstDue].
-func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place, watch *backlogWatch) (next place, _ error) {
+// transactions as that takes. It returns the place of the first message that is left, as [Inbox.firstDue] does.
+//
+// A backlog is released in larger batches, because each transaction has to skip the rows that earlier ones have deleted,
+// until the server vacuums them (LIB-18.7).
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (place, error) {
 	for {
-		err := in.store.View(ctx, func(r txn.Reader) (err error) {
-			next, err = in.firstDue(r, queue)
-			return err
-		})
-		if err != nil {
-			return place{}, err
-		}
-		isLeftToOthers := watch != nil && watch.seesOthers(next)
-		if isLeftToOthers || through.isBefore(next) {
-			return next, nil
+		first, count, err := in.firstDue(ctx, queue, inbox.MaxRelease+1)
+		if err != nil || through.isBefore(first) {
+			return first, err
 		}
 
-		isSuperseded := false // while this process waited for the lock
-		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (bool, error) {
-			if watch == nil {
-				return false, nil
-			}
-			first, err := in.firstDue(r, queue)
-			isSuperseded = next.isBefore(first)
-			return isSuperseded, err
-		})
+		if isBacklog := count > inbox.MaxRelease; isBacklog {
+			err = in.releaseRegularly(storage.WithChore(ctx, numberingChore(queue)), queue, inbox.MaxBacklogRelease)
+		} else {
+			err = in.releaseQueue(ctx, queue)
+		}
 		if err != nil {
-			return place{}, err
-		}
-		if isSuperseded {
-			continue
-		}
-		if watch != nil {
-			*watch = backlogWatch{}
+			return first, err
 		}
 		in.notifier.announce(queue)
 	}
-}
-
-// regularReleaseSeconds is how long releaseBatch does without optimistic publishes after a refusal.
-const regularReleaseSeconds = 10
-
-// releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
-// done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
-// A regular transaction first calls skips, as in [insertion].
-func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
-	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
-	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
-		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
-		if stored || err != nil {
-			return err
-		}
-		in.releaseRefusedAt.Store(in.now())
-	}
-	return in.releaseRegularly(ctx, queue, skips)
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
@@ -119,7 +83,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if err != nil || last == (place{}) {
 		return err
 	}
-	_, err = in.releaseThrough(ctx, queue, last, nil)
+	_, err = in.releaseThrough(ctx, queue, last)
 	return err
 }
 

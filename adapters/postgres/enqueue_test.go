@@ -273,6 +273,65 @@ func TestEnqueueRefusesANewerSchema(t *testing.T) {
 	p.hasPayloads(t, "scheduled", "")
 }
 
+// Rules: LIB-18.2, PG-12.4
+func TestEnqueueThatHasWaitedForAMigrationRefusesTheNewerSchema(t *testing.T) {
+	for _, level := range []string{"read committed", "repeatable read", "serializable"} {
+		p := direct(t).(place)
+		t.Run(level, func(t *testing.T) {
+			option := "&options=-c%20default_transaction_isolation%3D" + strings.ReplaceAll(level, " ", "%5C%20")
+			c, migration := newEnqueuer(t, p.address+option), connectTo(t, p)
+			must(migration.Exec(t.Context(), "BEGIN; LOCK TABLE tundish; UPDATE tundish SET version = 99, oldest_client = 99"))
+			result := make(chan error, 1)
+			go func() { result <- c.Enqueue(t.Context(), app.Message{Queue: "q", Payload: []byte("3")}) }()
+			eventually(t, "the call waits for the migration", func() bool {
+				return p.server.Query(t, "SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = '"+p.schema+".tundish'::regclass") != "0"
+			})
+
+			must(migration.Exec(t.Context(), "COMMIT"))
+			if err := <-result; domain.CodeOf(err) != domain.Newer {
+				t.Errorf("got %v", err)
+			}
+			p.hasPayloads(t, "scheduled", "")
+		})
+	}
+}
+
+// Rules: LIB-18.7
+func TestChoreIsTakenWhileAnUpdateDoesItOrWaitsForTheLock(t *testing.T) {
+	for name, at := range map[string]func() place{
+		"direct":    func() place { return direct(t).(place) },
+		"pgbouncer": func() place { return pooled(t).(place) },
+	} {
+		p := at()
+		t.Run(name, func(t *testing.T) {
+			doer, asker := openPatiently(t, p.address), newEnqueuer(t, p.address)
+			defer doer.Close()
+			isTaken := func(chore string) bool { return must(asker.store.Capabilities().IsChoreTaken(t.Context(), chore)) }
+			const chore = `it's \ SCHEMA`
+
+			result := make(chan error, 1)
+			p.whileLocked(t, func() {
+				if isTaken(chore) {
+					t.Error("an update without a chore has taken it")
+				}
+				go func() {
+					result <- doer.Update(storage.WithChore(t.Context(), chore), func(storage.Writer) error {
+						if !isTaken(chore) || isTaken("another") {
+							t.Error("during the update, only its chore must be taken")
+						}
+						return nil
+					})
+				}()
+				eventually(t, "the waiting update has taken the chore", func() bool { return isTaken(chore) })
+			})
+			if err := <-result; err != nil {
+				t.Fatal(err)
+			}
+			eventually(t, "the chore is free again", func() bool { return !isTaken(chore) })
+		})
+	}
+}
+
 // Rules: LIB-18.2, PG-14.1
 func TestEnqueueNoticesARestoredDumpBeforeItWrites(t *testing.T) {
 	p := direct(t).(place)
