@@ -22,7 +22,7 @@ type enqueueCall struct {
 //
 // The message is assigned an id when a worker takes it. If no worker does, this Inbox assigns one within a second,
 // unless there is a backlog ahead of the message. Until it has an id, the message is listed as a scheduled message that
-// is due.
+// is due. If messages are enqueued faster than they can be assigned ids, each call is delayed by up to 100 ms.
 //
 // Messages that one goroutine passes to Enqueue, Publish and PublishAll on this Inbox become items in call order. To
 // preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. A Publish
