@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -26,19 +27,46 @@ func TestEveryEnqueuedMessageBecomesAnItemWithinASecond(t *testing.T) {
 
 // Rules: LIB-18.7
 func TestBacklogIsNumberedInLargeBatches(t *testing.T) {
-	for _, test := range []struct{ messages, wantUpdates, wantChores int }{
-		{inbox.MaxRelease, 1, 0},
-		{inbox.MaxRelease + 1, 1, 1},
-		{inbox.MaxBacklogRelease + 1, 2, 1},
-	} {
+	for messages, wantUpdates := range map[int]int64{inbox.MaxRelease + 1: 1, inbox.MaxBacklogRelease + 1: 2} {
 		withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-			want := e.enqueue(1, test.messages)
+			want := e.enqueue(1, messages)
 			e.wait(time.Second)
 			e.hasItems(want...)
-			if updates, chores := e.store.updates.Load(), e.store.chores.Load(); int(updates) != test.wantUpdates || int(chores) != test.wantChores {
-				e.t.Errorf("%+v: got %d updates, of which %d were chores", test, updates, chores)
+			if n := e.store.updates.Load(); n != wantUpdates {
+				e.t.Errorf("%d messages have taken %d updates", messages, n)
 			}
 		})
+	}
+}
+
+// Otherwise all processes that have found the chore free would hold the lock for a batch each, one after the other.
+// Rules: LIB-18.7
+func TestNumberingReleasesNothingIfAnotherProcessGetsTheLockFirst(t *testing.T) {
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		other := e.otherProcess()
+		e.store.beforeUpdate = func() {
+			e.store.isChoreTaken.Store(true)
+			e.releaseBatch(other)
+		}
+		e.enqueue(1, 2*inbox.MaxRelease)
+		e.wait(time.Minute)
+		e.awaitsIDs(inbox.MaxRelease)
+		e.store.beforeUpdate = nil
+	})
+}
+
+func (e *enqueuer) otherProcess() *app.Inbox {
+	other, err := app.New(app.Options{Store: e.store.Store, Expressions: jq.New(), Payloads: payload.New(), Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	return other
+}
+
+// releaseBatch makes another process number one ordinary batch.
+func (e *enqueuer) releaseBatch(other *app.Inbox) {
+	if _, err := other.Publish(context.WithoutCancel(e.t.Context()), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
+		e.t.Error(err)
 	}
 }
 
@@ -86,20 +114,15 @@ func (e *enqueuer) enqueueFor(length time.Duration) (count int, slowest time.Dur
 
 // numberSlowly starts another process that does the chore, and numbers one ordinary batch in each interval.
 func (e *enqueuer) numberSlowly(interval time.Duration) {
-	other, err := app.New(app.Options{Store: e.store.Store, Expressions: jq.New(), Payloads: payload.New()})
-	if err != nil {
-		e.t.Fatal(err)
-	}
+	other := e.otherProcess()
 	e.store.isChoreTaken.Store(true)
 	go func() {
-		for ctx := e.t.Context(); ; {
+		for {
 			select {
-			case <-ctx.Done():
+			case <-e.t.Context().Done():
 				return
 			case <-time.After(interval):
-			}
-			if _, err := other.Publish(context.WithoutCancel(ctx), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
-				e.t.Error(err)
+				e.releaseBatch(other)
 			}
 		}
 	}()

@@ -182,42 +182,33 @@ func (in *Inbox) checkQueue(ctx context.Context, queue string, q *enqueuedQueue)
 	if before.missedChecks() == 0 {
 		return nil
 	}
-	first, _, err := in.firstDue(ctx, queue, 1)
+	first, _, err := in.readFirstDue(ctx, queue, 1)
 	if err != nil {
 		return err
 	}
 	e.noteNumbered(queue, q, first, append(slices.Clip(before.overdue), before.all)...)
-	after := e.copyOf(q)
-	if after.missedChecks() == 0 {
-		return nil
-	}
-
-	// Waiting for the lock behind another process would not help, and would slow that process down, because a server
-	// keeps deleted rows for each waiting transaction.
-	isTaken, err := in.store.IsChoreTaken(ctx, numberingChore(queue))
-	if err != nil {
-		return err
-	}
-	if isTaken {
-		lag = after.missedChecks() - 1
-		if isStuck := before.first == first; isStuck { // enqueuing more slowly would not help
-			lag = before.lag / 2
-		}
+	if e.copyOf(q).missedChecks() == 0 {
 		return nil
 	}
 
 	begun := time.Now()
-	if err := in.numberEnqueued(ctx, queue); err != nil {
+	if err := in.numberEnqueuedBy(ctx, queue, in.releaseOrLeave); err != nil {
 		return err
 	}
-	if hasCausedBacklog := after.all.count-after.numbered > inbox.MaxBacklogRelease; hasCausedBacklog {
+	after := e.copyOf(q)
+	switch isLeftToOthers := after.missedChecks() > 0; {
+	case isLeftToOthers && first == before.first: // they are stuck, so enqueuing more slowly would not help
+		lag = before.lag / 2
+	case isLeftToOthers:
+		lag = after.missedChecks() - 1
+	case before.all.count-before.numbered > inbox.MaxBacklogRelease: // this Inbox has a backlog of its own
 		lag = int(time.Since(begun) / numberingPause)
 	}
 	return nil
 }
 
 // missedChecks counts the latest checks whose overdue messages are not known to have their ids.
-func (q *enqueuedQueue) missedChecks() (count int) {
+func (q enqueuedQueue) missedChecks() (count int) {
 	for _, prefix := range q.overdue {
 		if prefix.count > q.numbered {
 			count++
@@ -241,6 +232,11 @@ func (e *enqueuedQueues) setLag(q *enqueuedQueue, lag int) {
 // numberEnqueued turns all messages that this Inbox has enqueued to a queue into items, so that the caller's next
 // message follows them (LIB-18.3). It does not use the store if there are none.
 func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
+	return in.numberEnqueuedBy(ctx, queue, in.releaseThrough)
+}
+
+// numberEnqueuedBy is numberEnqueued with a choice of [Inbox.releaseThrough] or [Inbox.releaseOrLeave].
+func (in *Inbox) numberEnqueuedBy(ctx context.Context, queue string, release func(context.Context, string, place) (place, error)) error {
 	e := in.enqueued
 	e.mu.Lock()
 	q, through := e.byName[queue], enqueuedPrefix{}
@@ -264,8 +260,8 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 		return nil
 	}
 
-	first, err := in.releaseThrough(ctx, queue, through.end)
-	if err == nil {
+	first, err := release(ctx, queue, through.end)
+	if err == nil && first != (place{}) {
 		e.noteNumbered(queue, q, first, through, all)
 	}
 	return err

@@ -34,8 +34,8 @@ type enqueuingStore struct {
 	views, updates, enqueues atomic.Int64
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
-	isChoreTaken             atomic.Bool  // by another process
-	chores                   atomic.Int64 // the updates that have named one
+	isChoreTaken             atomic.Bool // by another process
+	beforeUpdate             func()
 	commitTime, updateTime   time.Duration
 }
 
@@ -54,8 +54,8 @@ func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error
 
 func (s *enqueuingStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
 	s.updates.Add(1)
-	if storage.Chore(ctx) != "" {
-		s.chores.Add(1)
+	if s.beforeUpdate != nil {
+		s.beforeUpdate()
 	}
 	time.Sleep(s.updateTime) // in a bubble
 	return s.Store.Update(ctx, fn)

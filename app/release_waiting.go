@@ -20,46 +20,84 @@ func (p place) isBefore(other place) bool {
 
 // firstDue returns the place of a queue's first due message, or the highest place if there is none. It also counts the
 // due messages, up to maxCount.
-func (in *Inbox) firstDue(ctx context.Context, queue string, maxCount int) (first place, count int, _ error) {
+func (in *Inbox) firstDue(r txn.Reader, queue string, maxCount int) (first place, count int, _ error) {
 	first = place{at: math.MaxInt64, number: math.MaxInt64}
-	err := in.store.View(ctx, func(r txn.Reader) error {
-		query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: maxCount, HeadsOnly: true}
-		return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-			if count == 0 {
-				first = placeOf(s)
-			}
-			count++
-			return true, nil
-		})
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: maxCount, HeadsOnly: true}
+	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+		if count == 0 {
+			first = placeOf(s)
+		}
+		count++
+		return true, nil
 	})
 	return first, count, err
 }
 
-// numberingChore returns the name under which a transaction numbers a queue's backlog: see [storage.WithChore].
+// readFirstDue is firstDue on a snapshot of its own.
+func (in *Inbox) readFirstDue(ctx context.Context, queue string, maxCount int) (first place, count int, err error) {
+	err = in.store.View(ctx, func(r txn.Reader) (err error) {
+		first, count, err = in.firstDue(r, queue, maxCount)
+		return err
+	})
+	return first, count, err
+}
+
+// numberingChore returns the name under which a transaction numbers a queue's messages: see [storage.WithChore].
 func numberingChore(queue string) string { return "number " + queue }
 
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
 // transactions as that takes. It returns the place of the first message that is left, as [Inbox.firstDue] does.
-//
-// A backlog is released in larger batches, because each transaction has to skip the rows that earlier ones have deleted,
-// until the server vacuums them (LIB-18.7).
 func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (place, error) {
 	for {
-		first, count, err := in.firstDue(ctx, queue, inbox.MaxRelease+1)
+		first, count, err := in.readFirstDue(ctx, queue, inbox.MaxRelease+1)
 		if err != nil || through.isBefore(first) {
 			return first, err
 		}
-
-		if isBacklog := count > inbox.MaxRelease; isBacklog {
-			err = in.releaseRegularly(storage.WithChore(ctx, numberingChore(queue)), queue, inbox.MaxBacklogRelease)
-		} else {
-			err = in.releaseQueue(ctx, queue)
-		}
-		if err != nil {
+		if err := in.releaseBatch(ctx, queue, count, through); err != nil {
 			return first, err
 		}
+	}
+}
+
+// releaseOrLeave is releaseThrough, but stops as soon as another process does that work. It then returns the zero place.
+//
+// Waiting for the lock behind that process would not help, and would slow it down, because a server keeps deleted rows
+// for each waiting transaction. If several do wait, only the first releases a batch, so that other writers need not wait
+// for a batch of each.
+func (in *Inbox) releaseOrLeave(ctx context.Context, queue string, through place) (place, error) {
+	for {
+		if isTaken, err := in.store.IsChoreTaken(ctx, numberingChore(queue)); isTaken || err != nil {
+			return place{}, err
+		}
+		first, count, err := in.readFirstDue(ctx, queue, inbox.MaxRelease+1)
+		if err != nil || through.isBefore(first) {
+			return first, err
+		}
+		if err := in.releaseBatch(ctx, queue, count, first); err != nil {
+			return first, err
+		}
+	}
+}
+
+// releaseBatch turns a queue's first due messages into items, unless others have released those up to the place wanted
+// by the time it has the lock. At least count messages were due.
+//
+// A backlog is released in larger batches, because each transaction has to skip the rows that earlier ones have deleted,
+// until the server vacuums them (LIB-18.7).
+func (in *Inbox) releaseBatch(ctx context.Context, queue string, count int, wanted place) error {
+	batch := insertion{queue: queue, skips: func(r txn.Reader) (bool, error) {
+		first, _, err := in.firstDue(r, queue, 1)
+		return wanted.isBefore(first), err
+	}}
+	if isBacklog := count > inbox.MaxRelease; isBacklog {
+		batch.maxRelease = inbox.MaxBacklogRelease
+	}
+
+	err := in.release(storage.WithChore(ctx, numberingChore(queue)), batch)
+	if err == nil {
 		in.notifier.announce(queue)
 	}
+	return err
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
