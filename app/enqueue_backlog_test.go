@@ -159,10 +159,9 @@ func TestEnqueueSlowsDownToThePaceOfItsOwnNumbering(t *testing.T) {
 // Rules: LIB-18.1, LIB-18.8
 func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 	for name, prepare := range map[string]func(*enqueuer){
-		"the numbering keeps up":     func(*enqueuer) {},
-		"the server is far away":     func(e *enqueuer) { e.store.updateTime = 400 * time.Millisecond },
-		"the other process is stuck": func(e *enqueuer) { e.store.isChoreTaken.Store(true) },
-		"the numbering fails":        func(e *enqueuer) { e.store.isDown.Store(true) },
+		"the numbering keeps up": func(*enqueuer) {},
+		"the server is far away": func(e *enqueuer) { e.store.updateTime = 400 * time.Millisecond },
+		"the numbering fails":    func(e *enqueuer) { e.store.isDown.Store(true) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEnqueuer(t, app.Options{}, func(e *enqueuer) {
@@ -175,6 +174,17 @@ func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Rules: LIB-18.8
+func TestEnqueueAtMostHalvesItsRateWhileAnotherProcessIsStuck(t *testing.T) {
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.store.commitTime = 10 * time.Millisecond
+		e.store.isChoreTaken.Store(true)
+		if _, slowest := e.enqueueFor(10 * time.Second); slowest != 2*e.store.commitTime {
+			e.t.Errorf("the slowest call has taken %v", slowest)
+		}
+	})
 }
 
 // Rules: LIB-18.8

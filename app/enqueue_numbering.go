@@ -197,8 +197,8 @@ func (in *Inbox) checkQueue(ctx context.Context, queue string, q *enqueuedQueue)
 	}
 	after := e.copyOf(q)
 	switch isLeftToOthers := after.missedChecks() > 0; {
-	case isLeftToOthers && first == before.first: // they are stuck, so enqueuing more slowly would not help
-		lag = before.lag / 2
+	case isLeftToOthers && first == before.first: // a pause helps if their batch is slow, but not if the lock is stuck
+		lag = min(after.missedChecks()-1, 1)
 	case isLeftToOthers:
 		lag = after.missedChecks() - 1
 	case before.all.count-before.numbered > inbox.MaxBacklogRelease: // this Inbox has a backlog of its own
