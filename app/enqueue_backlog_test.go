@@ -3,6 +3,7 @@ package app_test
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Rules: LIB-18.4
@@ -25,33 +27,44 @@ func TestEveryEnqueuedMessageBecomesAnItemWithinASecond(t *testing.T) {
 	}
 }
 
-// Rules: LIB-18.7
-func TestBacklogIsNumberedInLargeBatches(t *testing.T) {
-	for messages, wantUpdates := range map[int]int64{inbox.MaxRelease + 1: 1, inbox.MaxBacklogRelease + 1: 2} {
+// Rules: LIB-18.4
+func TestMessageBecomesAnItemWithinASecondAfterTheWorkersHaveStopped(t *testing.T) {
+	for stop := time.Second; stop < 2*time.Second; stop += 70 * time.Millisecond {
 		withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-			want := e.enqueue(1, messages)
-			e.wait(time.Second)
-			e.hasItems(want...)
-			if n := e.store.updates.Load(); n != wantUpdates {
-				e.t.Errorf("%d messages have taken %d updates", messages, n)
+			other := e.otherProcess()
+			for end := time.Now().Add(stop); time.Now().Before(end); {
+				e.releaseBatch(other)
+				e.enqueue(1, 1)
+				e.wait(10 * time.Millisecond)
 			}
+			e.wait(990 * time.Millisecond)
+			e.awaitsIDs(0)
 		})
 	}
 }
 
-// Otherwise all processes that have found the chore free would hold the lock for a batch each, one after the other.
-// Rules: LIB-18.7
-func TestNumberingReleasesNothingIfAnotherProcessGetsTheLockFirst(t *testing.T) {
+// Rules: LIB-18.4
+func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
 		other := e.otherProcess()
-		e.store.beforeUpdate = func() {
-			e.store.isChoreTaken.Store(true)
-			e.releaseBatch(other)
+		e.store.beforeUpdate = sync.OnceFunc(func() { e.releaseBatch(other) }) // the other gets the lock first
+		e.enqueue(1, 6*inbox.MaxRelease)
+		for e.store.updates.Load() == 0 {
+			e.wait(time.Millisecond)
 		}
-		e.enqueue(1, 2*inbox.MaxRelease)
-		e.wait(time.Minute)
+		e.awaitsIDs(5 * inbox.MaxRelease)
+
+		for range 4 {
+			e.releaseBatch(other)
+			e.wait(500 * time.Millisecond)
+		}
+		if n := e.store.updates.Load(); n != 1 {
+			e.t.Errorf("the inbox has taken the lock %d times", n)
+		}
 		e.awaitsIDs(inbox.MaxRelease)
-		e.store.beforeUpdate = nil
+
+		e.wait(time.Second)
+		e.awaitsIDs(0)
 	})
 }
 
@@ -63,43 +76,11 @@ func (e *enqueuer) otherProcess() *app.Inbox {
 	return other
 }
 
-// releaseBatch makes another process number one ordinary batch.
+// releaseBatch makes another process number one batch.
 func (e *enqueuer) releaseBatch(other *app.Inbox) {
 	if _, err := other.Publish(context.WithoutCancel(e.t.Context()), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
 		e.t.Error(err)
 	}
-}
-
-// Rules: LIB-18.7
-func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.store.isChoreTaken.Store(true)
-		e.enqueue(1, 3)
-		e.wait(time.Minute)
-		if n := e.store.updates.Load(); n != 0 {
-			e.t.Errorf("the inbox has taken the lock %d times", n)
-		}
-
-		e.store.isChoreTaken.Store(false)
-		e.wait(time.Second)
-		e.awaitsIDs(0)
-	})
-}
-
-// Rules: LIB-18.3, LIB-18.4
-func TestPublishAndCloseDoNotLeaveTheirMessagesToAnotherProcess(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.store.isChoreTaken.Store(true)
-		want := e.enqueue(1, 2*inbox.MaxRelease)
-		if _, err := e.Publish(e.t.Context(), app.Message{Queue: "q", Payload: []byte("0")}); err != nil {
-			e.t.Fatal(err)
-		}
-		e.hasItems(append(want, "0")...)
-
-		e.enqueue(1, 1)
-		e.FinishEnqueues()
-		e.awaitsIDs(0)
-	})
 }
 
 // enqueueFor enqueues without a break, and returns the number of messages and the time of the slowest call.
@@ -112,10 +93,10 @@ func (e *enqueuer) enqueueFor(length time.Duration) (count int, slowest time.Dur
 	return count, slowest
 }
 
-// numberSlowly starts another process that does the chore, and numbers one ordinary batch in each interval.
+// numberSlowly starts another process that numbers one batch in each interval, and always gets the lock first.
 func (e *enqueuer) numberSlowly(interval time.Duration) {
 	other := e.otherProcess()
-	e.store.isChoreTaken.Store(true)
+	e.store.updateTime = interval
 	go func() {
 		for {
 			select {
@@ -128,40 +109,35 @@ func (e *enqueuer) numberSlowly(interval time.Duration) {
 	}()
 }
 
-// Rules: LIB-18.8
-func TestEnqueueSlowsDownToThePaceOfAnotherProcess(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.store.commitTime = 500 * time.Microsecond // 2,000 messages per second
-		e.numberSlowly(500 * time.Millisecond)      // 1,000 per second
-		e.enqueueFor(10 * time.Second)
-		if n := e.waiting(); n > 3500 {
-			e.t.Errorf("%d messages wait; without any back pressure, it would be 10,000", n)
-		}
-		if count, _ := e.enqueueFor(5 * time.Second); count < 4000 {
-			e.t.Errorf("only %d messages were enqueued while 5,000 could be numbered", count)
-		}
-	})
+// The caller could enqueue 20,000 messages, but at most half of them can be numbered.
+// Rules: LIB-18.7
+func TestEnqueueSlowsDownToThePaceOfTheNumbering(t *testing.T) {
+	short.Skip(t)
+	for name, prepare := range map[string]func(*enqueuer){
+		"by another process": func(e *enqueuer) { e.numberSlowly(500 * time.Millisecond) },
+		"by this process":    func(e *enqueuer) { e.store.updateTime = 500 * time.Millisecond },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+				e.store.commitTime = 500 * time.Microsecond
+				prepare(e)
+				count, _ := e.enqueueFor(10 * time.Second)
+				t.Log(count, e.waiting())
+				if waiting := e.waiting(); waiting > 5000 || count < 6000 {
+					e.t.Errorf("%d messages were enqueued, of which %d wait", count, waiting)
+				}
+			})
+		})
+	}
 }
 
-// Rules: LIB-18.8
-func TestEnqueueSlowsDownToThePaceOfItsOwnNumbering(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.store.commitTime = 250 * time.Microsecond // 4,000 messages per second
-		e.store.updateTime = time.Second            // at most 2,000 per second
-		e.enqueueFor(3 * time.Second)
-		if count, _ := e.enqueueFor(2 * time.Second); count > 4000 {
-			e.t.Errorf("%d messages were enqueued, which is more than can be numbered", count)
-		}
-		e.store.isDown.Store(true) // so that the test does not wait for the rest
-	})
-}
-
-// Rules: LIB-18.1, LIB-18.8
+// Rules: LIB-18.1, LIB-18.7
 func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 	for name, prepare := range map[string]func(*enqueuer){
-		"the numbering keeps up": func(*enqueuer) {},
-		"the server is far away": func(e *enqueuer) { e.store.updateTime = 400 * time.Millisecond },
-		"the numbering fails":    func(e *enqueuer) { e.store.isDown.Store(true) },
+		"the numbering keeps up":        func(*enqueuer) {},
+		"the server is far away":        func(e *enqueuer) { e.store.updateTime = 400 * time.Millisecond },
+		"the lock is stuck for a while": func(e *enqueuer) { e.store.updateTime = 4 * time.Second },
+		"the numbering fails":           func(e *enqueuer) { e.store.isDown.Store(true) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			withEnqueuer(t, app.Options{}, func(e *enqueuer) {
@@ -176,24 +152,13 @@ func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 	}
 }
 
-// Rules: LIB-18.8
-func TestEnqueueAtMostHalvesItsRateWhileAnotherProcessIsStuck(t *testing.T) {
-	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.store.commitTime = 10 * time.Millisecond
-		e.store.isChoreTaken.Store(true)
-		if _, slowest := e.enqueueFor(10 * time.Second); slowest != 2*e.store.commitTime {
-			e.t.Errorf("the slowest call has taken %v", slowest)
-		}
-	})
-}
-
-// Rules: LIB-18.8
+// Rules: LIB-18.7
 func TestBackPressureSparesOccasionalCallsAndShortDeadlines(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.enqueue(1, 6*inbox.MaxRelease)
+		e.enqueue(1, 8*inbox.MaxRelease)
 		e.store.commitTime = 10 * time.Millisecond
 		e.numberSlowly(500 * time.Millisecond)
-		if _, slowest := e.enqueueFor(2400 * time.Millisecond); slowest < 4*e.store.commitTime || slowest > e.store.commitTime+inbox.MaxEnqueuePause {
+		if _, slowest := e.enqueueFor(3900 * time.Millisecond); slowest < 4*e.store.commitTime || slowest > e.store.commitTime+inbox.MaxEnqueuePause {
 			e.t.Errorf("the slowest call has taken %v", slowest)
 		}
 

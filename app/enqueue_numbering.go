@@ -41,12 +41,13 @@ type enqueuedQueue struct {
 	slot chan struct{} // a semaphore that admits one goroutine that numbers messages
 
 	all      enqueuedPrefix   // all messages so far
-	overdue  []enqueuedPrefix // those that should have had their ids at the latest checks, ending with the next check
+	overdue  []enqueuedPrefix // those that were overdue at each of the latest checks, ending with the next one
 	numbered int64            // the messages up to this count have become items
 
-	first       place     // the queue's first due message when it was last read
 	lag         int       // see [inbox.EnqueuePause]
 	pausedUntil time.Time // Enqueue starts no commit before this
+
+	watch backlogWatch // only the checks use it, so it needs no lock
 }
 
 // enqueuedPrefix stands for the first messages that an Inbox has enqueued to a queue.
@@ -92,7 +93,7 @@ func (in *Inbox) awaitID(queue string, end place, commitTime time.Duration) {
 	}
 }
 
-// awaitPause slows Enqueue down while the numbering of a queue is behind (LIB-18.8). It leaves most of the time until
+// awaitPause slows Enqueue down while the numbering of a queue is behind (LIB-18.7). It leaves most of the time until
 // the deadline for storing the message.
 func (e *enqueuedQueues) awaitPause(ctx context.Context, queue string) {
 	var pause time.Duration
@@ -172,115 +173,89 @@ func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure erro
 	return firstFailure
 }
 
-// checkQueue numbers a queue's messages if any is overdue, and measures how far the numbering lags.
+// checkQueue numbers a queue's overdue messages, unless another process is numbering a backlog already. It also measures
+// how far the numbering lags.
 func (in *Inbox) checkQueue(ctx context.Context, queue string, q *enqueuedQueue) error {
-	e := in.enqueued
-	lag := 0
-	defer func() { e.setLag(q, lag) }()
-
-	before := e.copyOf(q)
-	if before.missedChecks() == 0 {
+	e, begun := in.enqueued, time.Now()
+	e.mu.Lock()
+	overdue, countAtStart := q.overdue, q.all.count
+	e.mu.Unlock()
+	if len(overdue) == 0 {
 		return nil
 	}
-	first, _, err := in.readFirstDue(ctx, queue, 1)
-	if err != nil {
-		return err
-	}
-	e.noteNumbered(queue, q, first, append(slices.Clip(before.overdue), before.all)...)
-	if e.copyOf(q).missedChecks() == 0 {
-		return nil
+	err := in.numberEnqueuedThrough(ctx, queue, q, overdue[len(overdue)-1], &q.watch)
+
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	q.overdue = slices.DeleteFunc(q.overdue, func(p enqueuedPrefix) bool { return p.count <= q.numbered })
+	isLeftToOthers := len(q.overdue) > 0
+	if !isLeftToOthers { // what others release before the next check need not be a backlog
+		q.watch = backlogWatch{}
 	}
 
-	begun := time.Now()
-	if err := in.numberEnqueuedBy(ctx, queue, in.releaseOrLeave); err != nil {
-		return err
-	}
-	after := e.copyOf(q)
-	switch isLeftToOthers := after.missedChecks() > 0; {
-	case isLeftToOthers && first == before.first: // a pause helps if their batch is slow, but not if the lock is stuck
-		lag = min(after.missedChecks()-1, 1)
+	switch {
+	case err != nil: // enqueuing more slowly would not help
+		q.lag = 0
 	case isLeftToOthers:
-		lag = after.missedChecks() - 1
-	case before.all.count-before.numbered > inbox.MaxBacklogRelease: // this Inbox has a backlog of its own
-		lag = int(time.Since(begun) / numberingPause)
+		q.lag = len(q.overdue) - 1
+	case q.numbered < countAtStart: // a slow check shows a backlog only if it has not numbered all that was there
+		q.lag = int(time.Since(begun) / numberingPause)
+	default:
+		q.lag = 0
 	}
-	return nil
-}
-
-// missedChecks counts the latest checks whose overdue messages are not known to have their ids.
-func (q enqueuedQueue) missedChecks() (count int) {
-	for _, prefix := range q.overdue {
-		if prefix.count > q.numbered {
-			count++
-		}
-	}
-	return count
-}
-
-func (e *enqueuedQueues) copyOf(q *enqueuedQueue) enqueuedQueue {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return *q
-}
-
-func (e *enqueuedQueues) setLag(q *enqueuedQueue, lag int) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	q.lag = lag
+	return err
 }
 
 // numberEnqueued turns all messages that this Inbox has enqueued to a queue into items, so that the caller's next
 // message follows them (LIB-18.3). It does not use the store if there are none.
 func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
-	return in.numberEnqueuedBy(ctx, queue, in.releaseThrough)
-}
-
-// numberEnqueuedBy is numberEnqueued with a choice of [Inbox.releaseThrough] or [Inbox.releaseOrLeave].
-func (in *Inbox) numberEnqueuedBy(ctx context.Context, queue string, release func(context.Context, string, place) (place, error)) error {
 	e := in.enqueued
 	e.mu.Lock()
-	q, through := e.byName[queue], enqueuedPrefix{}
+	q, all := e.byName[queue], enqueuedPrefix{}
 	if q != nil {
-		through = q.all
+		all = q.all
 	}
 	e.mu.Unlock()
+
 	if q == nil {
 		return nil
 	}
+	return in.numberEnqueuedThrough(ctx, queue, q, all, nil)
+}
 
+// numberEnqueuedThrough is [Inbox.releaseThrough], unless another goroutine has done that meanwhile. It forgets the
+// queue if no message is left.
+func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix, watch *backlogWatch) error {
 	select {
 	case q.slot <- struct{}{}:
 		defer func() { <-q.slot }()
 	case <-ctx.Done(): // the store returns its error for that
 	}
+
+	e := in.enqueued
 	e.mu.Lock()
-	isDone, all := q.numbered >= through.count, q.all
+	isDone, known := q.numbered >= through.count, append(slices.Clone(q.overdue), through, q.all)
 	e.mu.Unlock()
-	if isDone { // by the goroutine that had the slot
+	if isDone {
 		return nil
 	}
 
-	first, err := release(ctx, queue, through.end)
-	if err == nil && first != (place{}) {
-		e.noteNumbered(queue, q, first, through, all)
+	next, err := in.releaseThrough(ctx, queue, through.end, watch)
+	if err != nil {
+		return err
 	}
-	return err
-}
 
-// noteNumbered records which of the prefixes have become items, given the queue's first due message. That must have been
-// read after the prefixes were enqueued. It forgets the queue if no message is left.
-func (e *enqueuedQueues) noteNumbered(queue string, q *enqueuedQueue, first place, prefixes ...enqueuedPrefix) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	q.first = first
-	for _, prefix := range prefixes {
-		if prefix.end.isBefore(first) {
+	for _, prefix := range known {
+		if prefix.end.isBefore(next) {
 			q.numbered = max(q.numbered, prefix.count)
 		}
 	}
 	if q.numbered == q.all.count && e.byName[queue] == q {
 		delete(e.byName, queue)
 	}
+	return nil
 }
 
 // FinishEnqueues assigns ids to the enqueued messages that do not have one yet, and stops the goroutine that normally

@@ -34,14 +34,12 @@ type enqueuingStore struct {
 	views, updates, enqueues atomic.Int64
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
-	isChoreTaken             atomic.Bool // by another process
 	beforeUpdate             func()
 	commitTime, updateTime   time.Duration
 }
 
 func (s *enqueuingStore) Capabilities() storage.Capabilities {
-	isChoreTaken := func(context.Context, string) (bool, error) { return s.isChoreTaken.Load(), nil }
-	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue, IsChoreTaken: isChoreTaken}}
+	return storage.Capabilities{Shortcuts: storage.Shortcuts{Enqueue: s.enqueue}}
 }
 
 func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error) error {

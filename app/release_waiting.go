@@ -18,86 +18,84 @@ func (p place) isBefore(other place) bool {
 	return p.at < other.at || p.at == other.at && p.number < other.number
 }
 
-// firstDue returns the place of a queue's first due message, or the highest place if there is none. It also counts the
-// due messages, up to maxCount.
-func (in *Inbox) firstDue(r txn.Reader, queue string, maxCount int) (first place, count int, _ error) {
+// firstDue returns the place of a queue's first due message, or the highest place if there is none.
+func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
 	first = place{at: math.MaxInt64, number: math.MaxInt64}
-	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: maxCount, HeadsOnly: true}
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(in.now())), Limit: 1, HeadsOnly: true}
 	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-		if count == 0 {
-			first = placeOf(s)
-		}
-		count++
-		return true, nil
+		first = placeOf(s)
+		return false, nil
 	})
-	return first, count, err
+	return first, err
 }
 
-// readFirstDue is firstDue on a snapshot of its own.
-func (in *Inbox) readFirstDue(ctx context.Context, queue string, maxCount int) (first place, count int, err error) {
-	err = in.store.View(ctx, func(r txn.Reader) (err error) {
-		first, count, err = in.firstDue(r, queue, maxCount)
-		return err
-	})
-	return first, count, err
+// backlogWatch lets a process see that another is releasing a queue's messages, and leave them to it. Waiting for the
+// lock would not help, and would slow the other down, because a server keeps deleted rows for each waiting transaction.
+type backlogWatch struct {
+	first place // the first due message at the previous look; zero if there was none, or this process has released it
 }
 
-// numberingChore returns the name under which a transaction numbers a queue's messages: see [storage.WithChore].
-func numberingChore(queue string) string { return "number " + queue }
+// seesOthers records the first due message, and reports whether others have released any since the previous look.
+func (w *backlogWatch) seesOthers(first place) bool {
+	hasAdvanced := w.first != (place{}) && w.first.isBefore(first)
+	w.first = first
+	return hasAdvanced
+}
 
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
-// transactions as that takes. It returns the place of the first message that is left, as [Inbox.firstDue] does.
-func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (place, error) {
+// transactions as that takes. With a watch, it stops as soon as others do that work. It returns [Inbox.firstDue].
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place, watch *backlogWatch) (next place, _ error) {
 	for {
-		first, count, err := in.readFirstDue(ctx, queue, inbox.MaxRelease+1)
-		if err != nil || through.isBefore(first) {
-			return first, err
-		}
-		if err := in.releaseBatch(ctx, queue, count, through); err != nil {
-			return first, err
-		}
-	}
-}
-
-// releaseOrLeave is releaseThrough, but stops as soon as another process does that work. It then returns the zero place.
-//
-// Waiting for the lock behind that process would not help, and would slow it down, because a server keeps deleted rows
-// for each waiting transaction. If several do wait, only the first releases a batch, so that other writers need not wait
-// for a batch of each.
-func (in *Inbox) releaseOrLeave(ctx context.Context, queue string, through place) (place, error) {
-	for {
-		if isTaken, err := in.store.IsChoreTaken(ctx, numberingChore(queue)); isTaken || err != nil {
+		err := in.store.View(ctx, func(r txn.Reader) (err error) {
+			next, err = in.firstDue(r, queue)
+			return err
+		})
+		if err != nil {
 			return place{}, err
 		}
-		first, count, err := in.readFirstDue(ctx, queue, inbox.MaxRelease+1)
-		if err != nil || through.isBefore(first) {
-			return first, err
+		isLeftToOthers := watch != nil && watch.seesOthers(next)
+		if isLeftToOthers || through.isBefore(next) {
+			return next, nil
 		}
-		if err := in.releaseBatch(ctx, queue, count, first); err != nil {
-			return first, err
+
+		isSuperseded := false // while this process waited for the lock
+		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (bool, error) {
+			if watch == nil {
+				return false, nil
+			}
+			first, err := in.firstDue(r, queue)
+			isSuperseded = next.isBefore(first)
+			return isSuperseded, err
+		})
+		if err != nil {
+			return place{}, err
 		}
+		if isSuperseded {
+			continue
+		}
+		if watch != nil {
+			*watch = backlogWatch{}
+		}
+		in.notifier.announce(queue)
 	}
 }
 
-// releaseBatch turns a queue's first due messages into items, unless others have released those up to the place wanted
-// by the time it has the lock. At least count messages were due.
-//
-// A backlog is released in larger batches, because each transaction has to skip the rows that earlier ones have deleted,
-// until the server vacuums them (LIB-18.7).
-func (in *Inbox) releaseBatch(ctx context.Context, queue string, count int, wanted place) error {
-	batch := insertion{queue: queue, skips: func(r txn.Reader) (bool, error) {
-		first, _, err := in.firstDue(r, queue, 1)
-		return wanted.isBefore(first), err
-	}}
-	if isBacklog := count > inbox.MaxRelease; isBacklog {
-		batch.maxRelease = inbox.MaxBacklogRelease
-	}
+// regularReleaseSeconds is how long releaseBatch does without optimistic publishes after a refusal.
+const regularReleaseSeconds = 10
 
-	err := in.release(storage.WithChore(ctx, numberingChore(queue)), batch)
-	if err == nil {
-		in.notifier.announce(queue)
+// releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
+// done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
+// A regular transaction first calls skips, as in [insertion].
+func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
+	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
+	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
+		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
+		if stored || err != nil {
+			return err
+		}
+		in.releaseRefusedAt.Store(in.now())
 	}
-	return err
+	return in.releaseRegularly(ctx, queue, skips)
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
@@ -121,7 +119,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if err != nil || last == (place{}) {
 		return err
 	}
-	_, err = in.releaseThrough(ctx, queue, last)
+	_, err = in.releaseThrough(ctx, queue, last, nil)
 	return err
 }
 

@@ -296,42 +296,6 @@ func TestEnqueueThatHasWaitedForAMigrationRefusesTheNewerSchema(t *testing.T) {
 	}
 }
 
-// Rules: LIB-18.7
-func TestChoreIsTakenWhileAnUpdateDoesItOrWaitsForTheLock(t *testing.T) {
-	for name, at := range map[string]func() place{
-		"direct":    func() place { return direct(t).(place) },
-		"pgbouncer": func() place { return pooled(t).(place) },
-	} {
-		p := at()
-		t.Run(name, func(t *testing.T) {
-			doer, asker := openPatiently(t, p.address), newEnqueuer(t, p.address)
-			defer doer.Close()
-			isTaken := func(chore string) bool { return must(asker.store.Capabilities().IsChoreTaken(t.Context(), chore)) }
-			const chore = `it's \ SCHEMA`
-
-			result := make(chan error, 1)
-			p.whileLocked(t, func() {
-				if isTaken(chore) {
-					t.Error("an update without a chore has taken it")
-				}
-				go func() {
-					result <- doer.Update(storage.WithChore(t.Context(), chore), func(storage.Writer) error {
-						if !isTaken(chore) || isTaken("another") {
-							t.Error("during the update, only its chore must be taken")
-						}
-						return nil
-					})
-				}()
-				eventually(t, "the waiting update has taken the chore", func() bool { return isTaken(chore) })
-			})
-			if err := <-result; err != nil {
-				t.Fatal(err)
-			}
-			eventually(t, "the chore is free again", func() bool { return !isTaken(chore) })
-		})
-	}
-}
-
 // Rules: LIB-18.2, PG-14.1
 func TestEnqueueNoticesARestoredDumpBeforeItWrites(t *testing.T) {
 	p := direct(t).(place)

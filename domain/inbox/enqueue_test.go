@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Rules: LIB-18.8
+// Rules: LIB-18.7
 func TestEnqueuePauseGrowsWithTheLag(t *testing.T) {
 	const ms = time.Millisecond
 	for _, test := range []struct {

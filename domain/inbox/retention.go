@@ -85,6 +85,9 @@ type Loss struct {
 
 // Losses returns the losses that a queue's readers would incur if the items in removed were deleted. removed must be in
 // ascending order. acks and leases hold the acks and leases on those items.
+//
+// The PostgreSQL function tundish_trim_queue duplicates the case of share one without acks and leases, so change both
+// together.
 func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) []Loss {
 	type claim struct {
 		subscription string

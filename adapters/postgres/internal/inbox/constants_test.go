@@ -17,6 +17,7 @@ import (
 
 // sharedConstants returns the constants that SQL repeats, by the names that follow them there.
 func sharedConstants() map[string]any {
+	mailbox, _ := inbox.Mailbox("a")
 	return map[string]any{
 		"maxQueues":                     maxQueues,
 		"maxPrefetchedItems":            maxPrefetchedItems,
@@ -28,6 +29,8 @@ func sharedConstants() map[string]any {
 		"inbox.clockSlack":              inbox.DueAt(0).MadeAfter,
 		"inbox.DedupeLead":              inbox.DedupeLead,
 		"inbox.DedupeTTL":               inbox.DedupeTTL,
+		"inbox.LatestPerKey":            inbox.LatestPerKey,
+		"inbox.mailboxPrefix":           strings.TrimSuffix(mailbox, "a"),
 		"inbox.LineStep":                inbox.LineStep,
 		"inbox.MaxRelease":              inbox.MaxRelease,
 		"inbox.MaxRemoval":              inbox.MaxRemoval,

@@ -1,6 +1,7 @@
 -- tundish_trim_queue applies a queue's retention limits for tundish_publish. The queue has _kept items, of which those
--- after the id _before are new. It removes only items that everybody has finished with. It refuses, by raising TU001, if
--- an item would have to be parked or counted as dropped, or if a dead letter's removal deserves a warning.
+-- after the id _before are new. It removes items that everybody has finished with, and drops the jobs of absent workers
+-- that have no filter. It refuses, by raising TU001, if any other item would have to be counted as dropped, if an item
+-- would have to be parked, or if a dead letter's removal deserves a warning.
 --
 -- The arguments from _max_age on are the fields of a storage.QueuePublish. It returns six numbers: the items that are
 -- left, those that the count limit has removed, 1 if the queue has a subscription, and the three fields of the next
@@ -30,6 +31,7 @@ DECLARE
   -- The queue's readers
   _subscribed boolean;
   _floor bigint;              -- the lowest position of an active reader
+  _dropped_after bigint;      -- the lowest scan of a share-one subscription that would deliver every item
   _unread_after bigint;       -- the lowest position of the other readers
   _holding text[];            -- the subscriptions whose leases keep their items
   _subscription_rows tid[];
@@ -66,13 +68,15 @@ BEGIN
 
   -- Find how far the readers have come, as inbox.Hold does. The recursive queries search the index again for each row,
   -- and so skip the older versions of the previous one (PG-6.19).
-  SELECT min(at) FILTER (WHERE active), min(at) FILTER (WHERE NOT active), count(*) > 0, bool_or(unusual),
+  SELECT min(at) FILTER (WHERE active), min(at) FILTER (WHERE takes_all), min(at) FILTER (WHERE NOT active AND NOT takes_all),
+    count(*) > 0, bool_or(unusual),
     array_agg(name) FILTER (WHERE active AND share = 'one'), array_agg(subscription_row), array_agg(binding_row)
-  INTO _floor, _unread_after, _subscribed, _unusual, _holding, _subscription_rows, _binding_rows
+  INTO _floor, _dropped_after, _unread_after, _subscribed, _unusual, _holding, _subscription_rows, _binding_rows
   FROM (
     SELECT s.row_id AS subscription_row, b.row_id AS binding_row, s.name, share,
       CASE share WHEN 'one' THEN s.scan ELSE b.position END AS at,
       COALESCE(b.next_at <> -1 /* inbox.Suspended */, false) AS active,
+      share = 'one' AND NOT may_reject AS takes_all,
       share IS NULL OR share = 'one' /* inbox.One */ AND (
         b.judged_through <> 0
         OR ( -- the last attempt of a job has ended
@@ -90,7 +94,9 @@ BEGIN
           SELECT ctid AS row_id, * FROM subscription WHERE queue = ANY(ARRAY[_queue]) AND name < previous.name
           ORDER BY queue DESC, name DESC LIMIT 1) AS n
       )
-      SELECT row_id, name, scan, rules::json->>'share' AS share, (rules::json->>'max_attempts')::bigint AS most
+      SELECT row_id, name, scan, rules::json->>'share' AS share, (rules::json->>'max_attempts')::bigint AS most,
+        (rules::json->>'filter' <> '') IS TRUE OR (rules::json->>'select' = 'latest_per_key' /* inbox.LatestPerKey */) IS TRUE
+          OR starts_with(_queue, 'mail:' /* inbox.mailboxPrefix */) AS may_reject
       FROM previous OFFSET 0
     ) AS s
     LEFT JOIN LATERAL (
@@ -214,6 +220,15 @@ BEGIN
       RAISE SQLSTATE 'TU001';
     END IF;
 
+    -- Without leases and acks, each item after a scan is a loss (inbox.Losses). They are counted when the scans move.
+    IF _highest > _dropped_after THEN
+      IF _has_leases
+        OR (SELECT item FROM ack WHERE item = ANY(_removed) AND (item > _dropped_after) IS TRUE ORDER BY item LIMIT 1) IS NOT NULL
+      THEN
+        RAISE SQLSTATE 'TU001';
+      END IF;
+    END IF;
+
     -- Only dead letters may still have leases, and only if they go without a warning.
     IF _has_leases THEN
       WITH deleted AS (
@@ -240,7 +255,10 @@ BEGIN
     WHERE ctid = (SELECT ctid FROM queue WHERE name = ANY(ARRAY[_queue]) ORDER BY name DESC LIMIT 1);
 
     WITH moved_scans AS (
-      UPDATE subscription SET scan = tundish_position_after(_queue, scan, _removed)
+      UPDATE subscription SET
+        scan = tundish_position_after(_queue, scan, _removed),
+        dropped = dropped + CASE rules::json->>'share'
+          WHEN 'one' THEN (SELECT count(*) FROM unnest(_removed) AS id WHERE id > scan) ELSE 0 END
       WHERE ctid = ANY(_subscription_rows) AND scan < _highest
     )
     UPDATE binding SET position = tundish_position_after(_queue, position, _removed)
