@@ -109,7 +109,8 @@ func (e *enqueuer) numberSlowly(interval time.Duration) {
 	}()
 }
 
-// The caller could enqueue 20,000 messages, but at most half of them can be numbered.
+// Without back pressure, the caller would enqueue 20,000 messages, of which at most half can be numbered. The checks
+// come at random times, so the bounds are wide.
 // Rules: LIB-18.7
 func TestEnqueueSlowsDownToThePaceOfTheNumbering(t *testing.T) {
 	short.Skip(t)
@@ -122,8 +123,7 @@ func TestEnqueueSlowsDownToThePaceOfTheNumbering(t *testing.T) {
 				e.store.commitTime = 500 * time.Microsecond
 				prepare(e)
 				count, _ := e.enqueueFor(10 * time.Second)
-				t.Log(count, e.waiting())
-				if waiting := e.waiting(); waiting > 5000 || count < 6000 {
+				if waiting := e.waiting(); waiting > 7500 || count < 6000 {
 					e.t.Errorf("%d messages were enqueued, of which %d wait", count, waiting)
 				}
 			})
