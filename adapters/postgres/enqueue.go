@@ -28,7 +28,7 @@ func (s *Store) enqueue(ctx context.Context, request storage.EnqueueRequest) (st
 	return storage.EnqueueOutcome{Tried: true, Stored: true, At: at, LastNumber: lastNumber}, nil
 }
 
-// enqueueColumns returns the arrays that the function tundish_enqueue takes.
+// enqueueColumns returns the arrays that the procedure tundish_enqueue takes.
 func enqueueColumns(messages []inbox.Scheduled) []any {
 	var queues, keys []string
 	var expires []int64

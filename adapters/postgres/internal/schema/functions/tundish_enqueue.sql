@@ -1,5 +1,5 @@
 -- tundish_enqueue stores messages as due rows of the table scheduled, without the inbox's lock (LIB-18). A later publish
--- or turn gives them their ids. The server commits after the call, in the same round trip. So the function holds no
+-- or turn gives them their ids. The server commits after the call, in the same round trip. So the procedure holds no
 -- lock while it waits for the client, and no statement_timeout can cancel the wait for a standby (PG-6.17).
 --
 --   _path, _patience, _run, _version, _latest, _token and _oldest_token are as in tundish_group_commit.
@@ -12,11 +12,8 @@
 --
 -- The messages count as delayed by no time at all, so they stay due if the server's clock is set far back (TIME-3.2).
 --
--- A procedure would cost the server a tenth more, because the arguments of a CALL are prepared anew each time. A
--- function cannot choose its isolation level, so this one must be correct at all of them.
---
 -- Go: Store.enqueue in enqueue.go builds the arguments, and Tx.callEnqueue in internal/db/enqueue.go makes the call.
-CREATE OR REPLACE FUNCTION tundish_enqueue(
+CREATE OR REPLACE PROCEDURE tundish_enqueue(
   _path text, _patience integer, _lock text, _run text, _version bigint, _latest bigint, _token bigint, _oldest_token bigint,
   _queues text[], _expires bigint[], _keys text[], _has_keys boolean[], _payloads bytea[],
   OUT last_number bigint, OUT due_at bigint, OUT micros bigint)
@@ -26,6 +23,10 @@ DECLARE
   unused text;
   _slot integer;
 BEGIN
+  IF current_setting('transaction_isolation') <> 'read committed' THEN
+    COMMIT;
+    SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  END IF;
   unused := concat(
     set_config('search_path', _path, true), set_config('lock_timeout', _patience::text, true),
     set_config('synchronous_commit', 'on', true));
@@ -42,10 +43,9 @@ BEGIN
   END IF;
 
   -- This fails with no_data_found unless the caller's assumptions hold. Reading the table waits for a running
-  -- migration, and keeps the next one out until the commit. Above READ COMMITTED, the snapshot is older than that wait,
-  -- and only xmax shows that the migration has replaced the row.
+  -- migration, and keeps the next one out until the commit.
   SELECT (date_part('epoch', clock_timestamp()) * 1000000)::bigint INTO STRICT micros FROM tundish
-  WHERE version = _version AND (xmax = '0' OR current_setting('transaction_isolation') = 'read committed')
+  WHERE version = _version
     AND concat(pg_postmaster_start_time(), ' ', tableoid, ' ', pg_relation_filepath('pg_catalog.pg_class')) = _run
     AND (date_part('epoch', clock_timestamp()) * 1000000)::bigint <= _latest;
   due_at := micros / 1000000;
