@@ -40,7 +40,7 @@ func (in *Inbox) Enqueue(ctx context.Context, m Message) error {
 
 	if draft.needsNoLock() && in.enqueuesWithoutLock() {
 		in.retainer.TryLeaveLimits(ctx, draft.queue)
-		in.enqueued.awaitPause(ctx, draft.queue)
+		in.backPressure.await(ctx)
 		call := &enqueueCall{draft: draft}
 		if err := in.enqueues.Do(ctx, call, 1, len(draft.payload)); err != nil {
 			return err
@@ -76,7 +76,7 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 	begun := time.Now()
 	// Even with an error, done says whether the request was tried, and the messages may have been stored.
 	done, err := in.store.Enqueue(ctx, request)
-	commitTime := time.Since(begun)
+	in.backPressure.pauseAfter(time.Since(begun))
 	if !done.Stored && !errors.Is(err, storage.ErrUnknown) {
 		if done.Tried && ctx.Err() == nil {
 			in.enqueueMisses.add(in.now())
@@ -90,7 +90,7 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 	}
 	for _, call := range calls {
 		call.isStored = done.Stored
-		in.awaitID(call.draft.queue, last, commitTime) //nolint:contextcheck // the numbering must outlive this call
+		in.awaitID(call.draft.queue, last) //nolint:contextcheck // the numbering must outlive this call
 	}
 	return done.Stored, err
 }

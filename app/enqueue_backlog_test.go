@@ -43,28 +43,20 @@ func TestMessageBecomesAnItemWithinASecondAfterTheWorkersHaveStopped(t *testing.
 	}
 }
 
+// Otherwise each of the processes that wait for the lock would hold it for a batch of its own.
 // Rules: LIB-18.4
-func TestNumberingLeavesABacklogToAnotherProcessUntilThatStops(t *testing.T) {
+func TestNumberingReleasesNothingIfOthersHaveNumberedItsMessagesMeanwhile(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
 		other := e.otherProcess()
-		e.store.beforeUpdate = sync.OnceFunc(func() { e.releaseBatch(other) }) // the other gets the lock first
-		e.enqueue(1, 6*inbox.MaxRelease)
+		e.store.beforeUpdate = sync.OnceFunc(func() {
+			e.releaseBatch(other)
+			e.enqueue(2, 2)
+		})
+		e.enqueue(1, 1)
 		for e.store.updates.Load() == 0 {
 			e.wait(time.Millisecond)
 		}
-		e.awaitsIDs(5 * inbox.MaxRelease)
-
-		for range 4 {
-			e.releaseBatch(other)
-			e.wait(500 * time.Millisecond)
-		}
-		if n := e.store.updates.Load(); n != 1 {
-			e.t.Errorf("the inbox has taken the lock %d times", n)
-		}
-		e.awaitsIDs(inbox.MaxRelease)
-
-		e.wait(time.Second)
-		e.awaitsIDs(0)
+		e.hasItems("1", "0")
 	})
 }
 
@@ -93,42 +85,25 @@ func (e *enqueuer) enqueueFor(length time.Duration) (count int, slowest time.Dur
 	return count, slowest
 }
 
-// numberSlowly starts another process that numbers one batch in each interval, and always gets the lock first.
-func (e *enqueuer) numberSlowly(interval time.Duration) {
-	other := e.otherProcess()
-	e.store.updateTime = interval
-	go func() {
-		for {
-			select {
-			case <-e.t.Context().Done():
-				return
-			case <-time.After(interval):
-				e.releaseBatch(other)
-			}
-		}
-	}()
-}
-
-// Without back pressure, the caller would enqueue 20,000 messages, of which at most half can be numbered. The checks
-// come at random times, so the bounds are wide.
+// The caller could enqueue twice as many messages as can be numbered, so without back pressure 10,000 would wait in the
+// end.
 // Rules: LIB-18.7
 func TestEnqueueSlowsDownToThePaceOfTheNumbering(t *testing.T) {
 	short.Skip(t)
-	for name, prepare := range map[string]func(*enqueuer){
-		"by another process": func(e *enqueuer) { e.numberSlowly(500 * time.Millisecond) },
-		"by this process":    func(e *enqueuer) { e.store.updateTime = 500 * time.Millisecond },
-	} {
-		t.Run(name, func(t *testing.T) {
-			withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-				e.store.commitTime = 500 * time.Microsecond
-				prepare(e)
-				count, _ := e.enqueueFor(10 * time.Second)
-				if waiting := e.waiting(); waiting > 7500 || count < 6000 {
-					e.t.Errorf("%d messages were enqueued, of which %d wait", count, waiting)
-				}
-			})
-		})
-	}
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.store.commitTime, e.store.updateTime = 2*time.Millisecond, 2*time.Second
+		total := 0
+		for range 8 {
+			count, _ := e.enqueueFor(5 * time.Second)
+			total += count
+			if n := e.waiting(); n > 3000 {
+				e.t.Fatalf("%d messages wait", n)
+			}
+		}
+		if total < 8000 {
+			e.t.Errorf("only %d messages were enqueued, while 10,000 could be numbered", total)
+		}
+	})
 }
 
 // Rules: LIB-18.1, LIB-18.7
@@ -155,10 +130,9 @@ func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 // Rules: LIB-18.7
 func TestBackPressureSparesOccasionalCallsAndShortDeadlines(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
-		e.enqueue(1, 8*inbox.MaxRelease)
-		e.store.commitTime = 10 * time.Millisecond
-		e.numberSlowly(500 * time.Millisecond)
-		if _, slowest := e.enqueueFor(3900 * time.Millisecond); slowest < 4*e.store.commitTime || slowest > e.store.commitTime+inbox.MaxEnqueuePause {
+		e.enqueue(1, 3*inbox.MaxRelease)
+		e.store.commitTime, e.store.updateTime = 10*time.Millisecond, 4*time.Second
+		if _, slowest := e.enqueueFor(6 * time.Second); slowest < 4*e.store.commitTime || slowest > e.store.commitTime+inbox.MaxEnqueuePause {
 			e.t.Errorf("the slowest call has taken %v", slowest)
 		}
 

@@ -7,11 +7,9 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"time"
 
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -21,7 +19,7 @@ const (
 	overdueTime = 250 * time.Millisecond
 	// numberingPause and overdueTime together are the longest time between two checks of the enqueued messages. A
 	// message that is not yet overdue at one check is numbered at the next, and so within a second (LIB-18.4).
-	numberingPause = 450 * time.Millisecond
+	numberingPause = 400 * time.Millisecond
 	// maxNumberingPause limits the pause, which doubles after each failure.
 	maxNumberingPause = 8 * time.Second
 	// lastNumberingTime limits how long FinishEnqueues waits for the store.
@@ -40,14 +38,9 @@ type enqueuedQueues struct {
 type enqueuedQueue struct {
 	slot chan struct{} // a semaphore that admits one goroutine that numbers messages
 
-	all      enqueuedPrefix   // all messages so far
-	overdue  []enqueuedPrefix // those that were overdue at each of the latest checks, ending with the next one
-	numbered int64            // the messages up to this count have become items
-
-	lag         int       // see [inbox.EnqueuePause]
-	pausedUntil time.Time // Enqueue starts no commit before this
-
-	watch backlogWatch // only the checks use it, so it needs no lock
+	all      enqueuedPrefix // all messages so far
+	overdue  enqueuedPrefix // those that the next check numbers
+	numbered int64          // the messages up to this count have become items
 }
 
 // enqueuedPrefix stands for the first messages that an Inbox has enqueued to a queue.
@@ -64,8 +57,8 @@ type numberingRun struct {
 }
 
 // awaitID notes that this Inbox has enqueued a message, and makes sure that it gets its id soon. The message has the
-// place end, or an earlier one. commitTime is how long it took to store it.
-func (in *Inbox) awaitID(queue string, end place, commitTime time.Duration) {
+// place end, or an earlier one.
+func (in *Inbox) awaitID(queue string, end place) {
 	e := in.enqueued
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -78,7 +71,6 @@ func (in *Inbox) awaitID(queue string, end place, commitTime time.Duration) {
 	if q.all.end.isBefore(end) {
 		q.all.end = end
 	}
-	q.pausedUntil = time.Now().Add(inbox.EnqueuePause(q.lag, commitTime))
 
 	if e.running == nil {
 		ctx, cancel := context.WithCancel(context.Background())
@@ -90,24 +82,6 @@ func (in *Inbox) awaitID(queue string, end place, commitTime time.Duration) {
 			defer cancel()
 			in.keepNumbering(ctx, pauses)
 		}()
-	}
-}
-
-// awaitPause slows Enqueue down while the numbering of a queue is behind (LIB-18.7). It leaves most of the time until
-// the deadline for storing the message.
-func (e *enqueuedQueues) awaitPause(ctx context.Context, queue string) {
-	var pause time.Duration
-	e.mu.Lock()
-	if q := e.byName[queue]; q != nil {
-		pause = time.Until(q.pausedUntil)
-	}
-	e.mu.Unlock()
-
-	if deadline, ok := ctx.Deadline(); ok {
-		pause = min(pause, time.Until(deadline)/4)
-	}
-	if pause > 0 {
-		sleep(ctx, pause)
 	}
 }
 
@@ -152,58 +126,28 @@ func (e *enqueuedQueues) markOverdue() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, q := range e.byName {
-		q.overdue = append(q.overdue[max(0, len(q.overdue)-inbox.MaxEnqueueLag):], q.all)
+		q.overdue = q.all
 	}
 }
 
-// numberOverdue checks each queue once. With all, it also numbers the messages that are not overdue yet.
+// numberOverdue is one check. With all, it also numbers the messages that are not overdue yet.
 func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure error) {
 	e := in.enqueued
 	e.mu.Lock()
-	queues := maps.Clone(e.byName)
-	e.mu.Unlock()
-
+	queues, overdue := maps.Clone(e.byName), map[string]enqueuedPrefix{}
 	for name, q := range queues {
+		overdue[name] = q.overdue
 		if all {
-			firstFailure = cmp.Or(firstFailure, in.numberEnqueued(ctx, name))
-		} else {
-			firstFailure = cmp.Or(firstFailure, in.checkQueue(ctx, name, q))
+			overdue[name] = q.all
 		}
 	}
-	return firstFailure
-}
-
-// checkQueue numbers a queue's overdue messages, unless another process is numbering a backlog already. It also measures
-// how far the numbering lags.
-func (in *Inbox) checkQueue(ctx context.Context, queue string, q *enqueuedQueue) error {
-	e, begun := in.enqueued, time.Now()
-	e.mu.Lock()
-	overdue, countAtStart := q.overdue, q.all.count
 	e.mu.Unlock()
-	if len(overdue) == 0 {
-		return nil
-	}
-	err := in.numberEnqueuedThrough(ctx, queue, q, overdue[len(overdue)-1], &q.watch)
 
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	q.overdue = slices.DeleteFunc(q.overdue, func(p enqueuedPrefix) bool { return p.count <= q.numbered })
-	isLeftToOthers := len(q.overdue) > 0
-	if !isLeftToOthers { // what others release before the next check need not be a backlog
-		q.watch = backlogWatch{}
+	in.backPressure.setLag(0) // until a batch shows otherwise, because a pause would not help while the lock is stuck
+	for name, q := range queues {
+		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name]))
 	}
-
-	switch {
-	case err != nil: // enqueuing more slowly would not help
-		q.lag = 0
-	case isLeftToOthers:
-		q.lag = len(q.overdue) - 1
-	case q.numbered < countAtStart: // a slow check shows a backlog only if it has not numbered all that was there
-		q.lag = int(time.Since(begun) / numberingPause)
-	default:
-		q.lag = 0
-	}
-	return err
+	return firstFailure
 }
 
 // numberEnqueued turns all messages that this Inbox has enqueued to a queue into items, so that the caller's next
@@ -220,12 +164,12 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 	if q == nil {
 		return nil
 	}
-	return in.numberEnqueuedThrough(ctx, queue, q, all, nil)
+	return in.numberEnqueuedThrough(ctx, queue, q, all)
 }
 
 // numberEnqueuedThrough is [Inbox.releaseThrough], unless another goroutine has done that meanwhile. It forgets the
 // queue if no message is left.
-func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix, watch *backlogWatch) error {
+func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix) error {
 	select {
 	case q.slot <- struct{}{}:
 		defer func() { <-q.slot }()
@@ -234,24 +178,23 @@ func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enq
 
 	e := in.enqueued
 	e.mu.Lock()
-	isDone, known := q.numbered >= through.count, append(slices.Clone(q.overdue), through, q.all)
+	isDone, all := q.numbered >= through.count, q.all
 	e.mu.Unlock()
 	if isDone {
 		return nil
 	}
 
-	next, err := in.releaseThrough(ctx, queue, through.end, watch)
+	next, err := in.releaseThrough(ctx, queue, through.end)
 	if err != nil {
 		return err
 	}
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for _, prefix := range known {
-		if prefix.end.isBefore(next) {
-			q.numbered = max(q.numbered, prefix.count)
-		}
+	if all.end.isBefore(next) {
+		through = all
 	}
+	q.numbered = max(q.numbered, through.count)
 	if q.numbered == q.all.count && e.byName[queue] == q {
 		delete(e.byName, queue)
 	}

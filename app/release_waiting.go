@@ -29,23 +29,11 @@ func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
 	return first, err
 }
 
-// backlogWatch lets a process see that another is releasing a queue's messages, and leave them to it. Waiting for the
-// lock would not help, and would slow the other down, because a server keeps deleted rows for each waiting transaction.
-type backlogWatch struct {
-	first place // the first due message at the previous look; zero if there was none, or this process has released it
-}
-
-// seesOthers records the first due message, and reports whether others have released any since the previous look.
-func (w *backlogWatch) seesOthers(first place) bool {
-	hasAdvanced := w.first != (place{}) && w.first.isBefore(first)
-	w.first = first
-	return hasAdvanced
-}
-
 // releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
-// transactions as that takes. With a watch, it stops as soon as others do that work. It returns [Inbox.firstDue].
-func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place, watch *backlogWatch) (next place, _ error) {
-	for {
+// transactions as that takes. It returns [Inbox.firstDue]. After each transaction, it tells Enqueue how far the
+// numbering lags (LIB-18.7).
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (next place, _ error) {
+	for hasReleased := false; ; hasReleased = true {
 		err := in.store.View(ctx, func(r txn.Reader) (err error) {
 			next, err = in.firstDue(r, queue)
 			return err
@@ -53,28 +41,19 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 		if err != nil {
 			return place{}, err
 		}
-		isLeftToOthers := watch != nil && watch.seesOthers(next)
-		if isLeftToOthers || through.isBefore(next) {
+		if hasReleased {
+			in.backPressure.setLag(inbox.NumberingLag(next.at, in.now()))
+		}
+		if through.isBefore(next) {
 			return next, nil
 		}
 
-		isSuperseded := false // while this process waited for the lock
-		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (bool, error) {
-			if watch == nil {
-				return false, nil
-			}
+		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (isDone bool, _ error) { // by others, who had the lock first
 			first, err := in.firstDue(r, queue)
-			isSuperseded = next.isBefore(first)
-			return isSuperseded, err
+			return through.isBefore(first), err
 		})
 		if err != nil {
 			return place{}, err
-		}
-		if isSuperseded {
-			continue
-		}
-		if watch != nil {
-			*watch = backlogWatch{}
 		}
 		in.notifier.announce(queue)
 	}
@@ -84,7 +63,8 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 const regularReleaseSeconds = 10
 
 // releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
-// done the work, and keeps refusing while a full queue drops items. Each process would then repeat that work in vain.
+// done the work, and keeps refusing while a full queue drops items that a filter must judge. Each process would then
+// repeat that work in vain.
 // A regular transaction first calls skips, as in [insertion].
 func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
 	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
@@ -119,7 +99,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if err != nil || last == (place{}) {
 		return err
 	}
-	_, err = in.releaseThrough(ctx, queue, last, nil)
+	_, err = in.releaseThrough(ctx, queue, last)
 	return err
 }
 

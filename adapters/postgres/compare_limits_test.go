@@ -40,7 +40,7 @@ func limitScenes() map[string]limitScene {
 		"too old, and failed once":  {aging, old + failureRow(3) + failureRow(5), false},
 		"too old, and running":      {aging, old + lease("2, 'w', 999999, 1000009, 1, false"), true},
 		"too old, and unread":       {aging, old + "UPDATE subscription SET scan = 2", true},
-		"unread without subscriber": {aging, old + "UPDATE subscription SET scan = 2; DELETE FROM binding", true},
+		"unread without subscriber": {aging, old + "UPDATE subscription SET scan = 2; DELETE FROM binding", false},
 		"too many old and expired":  {aging, "UPDATE item SET created = 5 WHERE id BETWEEN 100 AND 250; UPDATE item SET expires = 9 WHERE id > 250 OR id < 100", true},
 		"a dead letter is removed":  {low, deadLetters, false},
 		"dead letters are spared":   {high, deadLetters, false},

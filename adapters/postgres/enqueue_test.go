@@ -155,6 +155,53 @@ func TestMessageOfATransactionKeepsItsPlaceAmongEnqueuedOnes(t *testing.T) {
 	p.hasPayloads(t, "item", "1 2 3 4 5")
 }
 
+// commitsAfterRead is a transaction in which something happens after the first scheduled message has been read.
+type commitsAfterRead struct {
+	storage.Writer
+	commit func()
+}
+
+func (w commitsAfterRead) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
+	return w.Writer.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+		w.commit()
+		return yield(s)
+	})
+}
+
+type commitsAfterReadStore struct {
+	onlyWrapped
+	commit func()
+}
+
+func (s commitsAfterReadStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
+	return s.onlyWrapped.Update(ctx, func(w storage.Writer) error { return fn(commitsAfterRead{w, s.commit}) })
+}
+
+// A transaction has stored the messages 3 and 5, around somebody else's 4, and commits while they are being numbered.
+// Rules: LIB-18.3, LIB-4.4
+func TestMessagesThatAreCommittedDuringAReleaseKeepTheirOrder(t *testing.T) {
+	p, ctx := direct(t).(place), t.Context()
+	c, tx := newEnqueuer(t, p.address), must(connectTo(t, p).Begin(ctx))
+	storeInTx := func(payload string) {
+		must(c.store.ScheduleIn(ctx, tx.QueryRow, must(c.Prepare(ctx, app.Message{Queue: "q", Payload: []byte(payload)})).Scheduled))
+	}
+	storeInTx("3")
+	leaveWaiting(t, c, "4", 1)
+	storeInTx("5")
+
+	commit := sync.OnceFunc(func() {
+		if err := tx.Commit(ctx); err != nil {
+			t.Error(err)
+		}
+	})
+	other := newClientOf(t, openPatiently(t, p.address), func(s storage.Store) storage.Store {
+		return commitsAfterReadStore{onlyWrapped{s.(*postgres.Store)}, commit}
+	})
+	other.publish(t)
+	other.publish(t)
+	p.hasPayloads(t, "item", "1 2 4 1 3 5 1")
+}
+
 // Rules: LIB-18.1, LIB-18.3
 func TestConcurrentCallersEachKeepTheirOrder(t *testing.T) {
 	const callers, calls = 8, 60

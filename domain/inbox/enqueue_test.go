@@ -1,6 +1,7 @@
 package inbox_test
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -12,7 +13,7 @@ func TestEnqueuePauseGrowsWithTheLag(t *testing.T) {
 	const ms = time.Millisecond
 	for _, test := range []struct {
 		name             string
-		lag              int
+		lag              int64
 		commitTime, want time.Duration
 	}{
 		{"no lag", 0, ms, 0},
@@ -23,6 +24,16 @@ func TestEnqueuePauseGrowsWithTheLag(t *testing.T) {
 	} {
 		if got := inbox.EnqueuePause(test.lag, test.commitTime); got != test.want {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
+		}
+	}
+}
+
+// Rules: LIB-18.7
+func TestNumberingLagsOnceAMessageHasSurelyWaitedForASecond(t *testing.T) {
+	const now = 1000
+	for dueAt, want := range map[int64]int64{math.MaxInt64: 0, now: 0, now - 1: 0, now - 2: 1, now - 60: 59} {
+		if got := inbox.NumberingLag(dueAt, now); got != want {
+			t.Errorf("due at %d: got %d, want %d", dueAt, got, want)
 		}
 	}
 }

@@ -18,7 +18,11 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 
 	var last *inbox.Scheduled
 	for left := query.Limit; ; {
-		page, err := r.scheduledPage(query, last, left)
+		size := largePageRows
+		if left > 0 {
+			size = min(size, left)
+		}
+		page, err := r.scheduledPage(query, last, size)
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -30,19 +34,15 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 
 		last = &page[len(page)-1]
 		left -= len(page) // without a limit, this goes below 0
-		if left == 0 {
+		if wasLastPage := query.HeadsOnly && len(page) < size; wasLastPage || left == 0 {
 			return nil
 		}
 	}
 }
 
-// scheduledPage returns the next page of messages after last, which is nil for the first page. A
-// positive limit restricts the size of the page.
-func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled, limit int) ([]inbox.Scheduled, error) {
-	size := largePageRows
-	if limit > 0 {
-		size = min(size, limit)
-	}
+// scheduledPage returns up to size messages after last, which is nil for the first page. It returns fewer if their
+// payloads are large.
+func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled, size int) ([]inbox.Scheduled, error) {
 	payload := "payload"
 	if query.HeadsOnly {
 		payload = "NULL::bytea AS payload"

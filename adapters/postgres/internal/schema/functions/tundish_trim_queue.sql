@@ -1,7 +1,8 @@
 -- tundish_trim_queue applies a queue's retention limits for tundish_publish. The queue has _kept items, of which those
 -- after the id _before are new. It removes items that everybody has finished with, and drops the jobs of absent workers
--- that have no filter. It refuses, by raising TU001, if any other item would have to be counted as dropped, if an item
--- would have to be parked, or if a dead letter's removal deserves a warning.
+-- whose subscriptions would deliver every item. It refuses, by raising TU001, if any other item would have to be counted
+-- as dropped, if an item would have to be parked, or if a dead letter's removal deserves a warning. Unlike Go, it
+-- ignores fields of the rules that it does not know.
 --
 -- The arguments from _max_age on are the fields of a storage.QueuePublish. It returns six numbers: the items that are
 -- left, those that the count limit has removed, 1 if the queue has a subscription, and the three fields of the next
