@@ -76,7 +76,6 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 	begun := time.Now()
 	// Even with an error, done says whether the request was tried, and the messages may have been stored.
 	done, err := in.store.Enqueue(ctx, request)
-	in.backPressure.pauseAfter(time.Since(begun))
 	if !done.Stored && !errors.Is(err, storage.ErrUnknown) {
 		if done.Tried && ctx.Err() == nil {
 			in.enqueueMisses.add(in.now())
@@ -92,6 +91,7 @@ func (in *Inbox) enqueueWithoutLock(ctx context.Context, calls []*enqueueCall, p
 		call.isStored = done.Stored
 		in.awaitID(call.draft.queue, last) //nolint:contextcheck // the numbering must outlive this call
 	}
+	in.backPressure.pauseAfter(time.Since(begun))
 	return done.Stored, err
 }
 

@@ -73,6 +73,7 @@ func (in *Inbox) awaitID(queue string, end place) {
 	}
 
 	if e.running == nil {
+		in.backPressure.forgetLags() // they may be hours old
 		ctx, cancel := context.WithCancel(context.Background())
 		pauses, finish := context.WithCancel(ctx)
 		run := &numberingRun{finish: finish, cancel: cancel, ended: make(chan struct{})}
@@ -143,9 +144,12 @@ func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure erro
 	}
 	e.mu.Unlock()
 
-	in.backPressure.setLag(0) // until a batch shows otherwise, because a pause would not help while the lock is stuck
+	in.backPressure.forgetLags() // until a batch shows otherwise, because a pause would not help while the lock is stuck
 	for name, q := range queues {
 		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name]))
+	}
+	if firstFailure != nil {
+		in.backPressure.forgetLags()
 	}
 	return firstFailure
 }

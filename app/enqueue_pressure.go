@@ -12,21 +12,34 @@ import (
 // Inbox, because they are numbered in turn, under the same lock. It is safe for concurrent use.
 type backPressure struct {
 	mu          sync.Mutex
-	lag         int64     // see [inbox.NumberingLag]
-	pausedUntil time.Time // Enqueue starts no commit before this
+	lags        map[string]int64 // of the queues that lag: see [inbox.NumberingLag]
+	pausedUntil time.Time        // Enqueue starts no commit before this
 }
 
-func (p *backPressure) setLag(lag int64) {
+func (p *backPressure) setLag(queue string, lag int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.lag = lag
+	delete(p.lags, queue)
+	if lag > 0 {
+		p.lags[queue] = lag
+	}
+}
+
+func (p *backPressure) forgetLags() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	clear(p.lags)
 }
 
 // pauseAfter starts the pause that follows a commit.
 func (p *backPressure) pauseAfter(commitTime time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.pausedUntil = time.Now().Add(inbox.EnqueuePause(p.lag, commitTime))
+	var worst int64
+	for _, lag := range p.lags {
+		worst = max(worst, lag)
+	}
+	p.pausedUntil = time.Now().Add(inbox.EnqueuePause(worst, commitTime))
 }
 
 // await waits until the pause is over, but leaves most of the time until the deadline for storing the message.

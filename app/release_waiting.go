@@ -42,7 +42,7 @@ func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place
 			return place{}, err
 		}
 		if hasReleased {
-			in.backPressure.setLag(inbox.NumberingLag(next.at, in.now()))
+			in.backPressure.setLag(queue, inbox.NumberingLag(next.at, in.now()))
 		}
 		if through.isBefore(next) {
 			return next, nil

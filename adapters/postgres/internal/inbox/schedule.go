@@ -9,6 +9,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
+// The messages of a release must fit into one page, because a writer sees new commits with each page (LIB-18.3). This
+// does not compile otherwise.
+const _ = uint(largePageRows - inbox.MaxRelease)
+
 // Scheduled implements [storage.ScheduleReader]. It reads page by page, because payloads may
 // be large.
 func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
