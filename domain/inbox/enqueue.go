@@ -22,6 +22,6 @@ func NumberingLag(dueAt, now int64) int64 {
 // second of lag halves the rate of a caller that enqueues without a break. The pause is a multiple of the time that the
 // commit took, so it suits fast and slow servers alike.
 func EnqueuePause(lag int64, commitTime time.Duration) time.Duration {
-	slowdown := time.Duration(1) << min(max(lag, 0), maxHalvings)
-	return min((slowdown-1)*commitTime, MaxEnqueuePause)
+	slowdown := int64(1) << min(max(lag, 0), maxHalvings)
+	return min(time.Duration(slowdown-1)*commitTime, MaxEnqueuePause)
 }
