@@ -83,8 +83,10 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 	connections := func() string {
 		return p.server.Query(t, "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", p.schema)
 	}
-	readTogether := func(readers int) (trips int64) {
-		before := c.store.Trips()
+	backends := func() string { // round trips would not do, because a stalled reader sends a heartbeat
+		return p.server.Query(t, "SELECT array_agg(pid ORDER BY pid)::text FROM pg_stat_activity WHERE application_name = $1", p.schema)
+	}
+	readTogether := func(readers int) {
 		var begun, ended sync.WaitGroup
 		begun.Add(readers)
 		for range readers {
@@ -96,11 +98,12 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 			})
 		}
 		ended.Wait()
-		return c.store.Trips() - before
 	}
 	readTogether(readers)
-	if trips := readTogether(readers); trips != readers {
-		t.Errorf("%d readers have opened %d new connections", readers, trips-readers)
+	first := backends()
+	readTogether(readers)
+	if second := backends(); second != first {
+		t.Errorf("%d readers have used the backends %s, and then %s", readers, first, second)
 	}
 	eventually(t, "five readers keep two spare connections", func() bool {
 		readTogether(5)
