@@ -148,3 +148,54 @@ func TestBackPressureSparesOccasionalCallsAndShortDeadlines(t *testing.T) {
 		}
 	})
 }
+
+// startLagging leaves a backlog, and returns when its numbering has begun to slow Enqueue down.
+func (e *enqueuer) startLagging() {
+	e.t.Helper()
+	e.enqueue(1, 3*inbox.MaxRelease)
+	e.store.commitTime, e.store.updateTime = 10*time.Millisecond, 4*time.Second
+	e.wait(5 * time.Second)
+	if !e.isSlowedDown() {
+		e.t.Fatal("the backlog causes no back pressure")
+	}
+}
+
+func (e *enqueuer) isSlowedDown() bool {
+	_, slowest := e.enqueueFor(3 * e.store.commitTime)
+	return slowest > e.store.commitTime
+}
+
+// Rules: LIB-18.7
+func TestBackPressureEndsWithItsCause(t *testing.T) {
+	for name, end := range map[string]func(*enqueuer){
+		"the backlog is gone": func(e *enqueuer) { e.wait(time.Minute) },
+		"the numbering fails": func(e *enqueuer) {
+			e.store.isDown.Store(true)
+			e.wait(e.store.updateTime)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+				e.startLagging()
+				end(e)
+				if e.isSlowedDown() {
+					e.t.Error("Enqueue still pauses")
+				}
+			})
+		})
+	}
+}
+
+// Rules: LIB-18.7
+func TestAQuietQueueDoesNotHideTheLagOfAnother(t *testing.T) {
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.startLagging()
+		e.enqueueTo("quiet")
+		go func() { _, _ = e.Publish(e.t.Context(), app.Message{Queue: "quiet", Payload: []byte("0")}) }()
+		e.wait(e.store.updateTime + time.Millisecond) // the publish has numbered the quiet queue
+		if !e.isSlowedDown() {
+			e.t.Error("Enqueue no longer pauses")
+		}
+		e.wait(time.Minute)
+	})
+}

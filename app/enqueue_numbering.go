@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -36,6 +36,7 @@ type enqueuedQueues struct {
 
 // enqueuedQueue is one of those queues.
 type enqueuedQueue struct {
+	name string
 	slot chan struct{} // a semaphore that admits one goroutine that numbers messages
 
 	all      enqueuedPrefix // all messages so far
@@ -47,6 +48,12 @@ type enqueuedQueue struct {
 type enqueuedPrefix struct {
 	count int64
 	end   place // none of them comes after this
+}
+
+// numberingGoal asks for the ids of the first messages of a queue.
+type numberingGoal struct {
+	queue   *enqueuedQueue
+	through enqueuedPrefix
 }
 
 // numberingRun controls the goroutine.
@@ -64,7 +71,7 @@ func (in *Inbox) awaitID(queue string, end place) {
 	defer e.mu.Unlock()
 	q := e.byName[queue]
 	if q == nil {
-		q = &enqueuedQueue{slot: make(chan struct{}, 1)}
+		q = &enqueuedQueue{name: queue, slot: make(chan struct{}, 1)}
 		e.byName[queue] = q
 	}
 	q.all.count++
@@ -131,22 +138,37 @@ func (e *enqueuedQueues) markOverdue() {
 	}
 }
 
-// numberOverdue is one check. With all, it also numbers the messages that are not overdue yet.
-func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure error) {
-	e := in.enqueued
+// overdueGroups returns the goals of a check, in groups that can share their transactions. With all, they include the
+// messages that are not overdue yet.
+func (e *enqueuedQueues) overdueGroups(all bool) [][]numberingGoal {
 	e.mu.Lock()
-	queues, overdue := maps.Clone(e.byName), map[string]enqueuedPrefix{}
-	for name, q := range queues {
-		overdue[name] = q.overdue
+	defer e.mu.Unlock()
+	var goals []numberingGoal
+	for _, q := range e.byName {
+		goal := numberingGoal{queue: q, through: q.overdue}
 		if all {
-			overdue[name] = q.all
+			goal.through = q.all
+		}
+		if goal.remaining() > 0 {
+			goals = append(goals, goal)
 		}
 	}
-	e.mu.Unlock()
+	return inbox.GroupForNumbering(goals, numberingGoal.remaining)
+}
 
+// remaining returns how many of the goal's messages may still lack their ids. The caller holds enqueuedQueues.mu.
+func (g numberingGoal) remaining() int64 { return g.through.count - g.queue.numbered }
+
+// numberOverdue is one check. With all, it also numbers the messages that are not overdue yet.
+func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure error) {
 	in.backPressure.forgetLags() // until a batch shows otherwise, because a pause would not help while the lock is stuck
-	for name, q := range queues {
-		firstFailure = cmp.Or(firstFailure, in.numberEnqueuedThrough(ctx, name, q, overdue[name]))
+	for _, group := range in.enqueued.overdueGroups(all) {
+		if len(group) > 1 && in.numberTogether(ctx, group...) == nil {
+			continue
+		}
+		for _, goal := range group { // one queue's failure must not hold up the others
+			firstFailure = cmp.Or(firstFailure, in.numberTogether(ctx, goal))
+		}
 	}
 	if firstFailure != nil {
 		in.backPressure.forgetLags()
@@ -168,39 +190,49 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 	if q == nil {
 		return nil
 	}
-	return in.numberEnqueuedThrough(ctx, queue, q, all)
+	return in.numberTogether(ctx, numberingGoal{queue: q, through: all})
 }
 
-// numberEnqueuedThrough is [Inbox.releaseThrough], unless another goroutine has done that meanwhile. It forgets the
-// queue if no message is left.
-func (in *Inbox) numberEnqueuedThrough(ctx context.Context, queue string, q *enqueuedQueue, through enqueuedPrefix) error {
-	select {
-	case q.slot <- struct{}{}:
-		defer func() { <-q.slot }()
-	case <-ctx.Done(): // the store returns its error for that
+// numberTogether is [Inbox.releaseThrough] for the goals that no other goroutine has reached meanwhile. It forgets each
+// queue in which no message is left. Only the numbering goroutine passes several goals, so the slots cannot deadlock.
+func (in *Inbox) numberTogether(ctx context.Context, goals ...numberingGoal) error {
+	for _, goal := range goals {
+		select {
+		case goal.queue.slot <- struct{}{}:
+			defer func() { <-goal.queue.slot }()
+		case <-ctx.Done(): // the store returns its error for that
+		}
 	}
 
 	e := in.enqueued
+	ends, enqueuedSoFar := queuePlaces{}, map[string]enqueuedPrefix{}
 	e.mu.Lock()
-	isDone, all := q.numbered >= through.count, q.all
+	for _, goal := range goals {
+		if q := goal.queue; goal.remaining() > 0 {
+			ends[q.name], enqueuedSoFar[q.name] = goal.through.end, q.all
+		}
+	}
 	e.mu.Unlock()
-	if isDone {
+	if len(ends) == 0 {
 		return nil
 	}
 
-	next, err := in.releaseThrough(ctx, queue, through.end)
+	next, err := in.releaseThrough(ctx, ends)
 	if err != nil {
 		return err
 	}
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if all.end.isBefore(next) {
-		through = all
-	}
-	q.numbered = max(q.numbered, through.count)
-	if q.numbered == q.all.count && e.byName[queue] == q {
-		delete(e.byName, queue)
+	for _, goal := range goals {
+		q := goal.queue
+		q.numbered = max(q.numbered, goal.through.count)
+		if all := enqueuedSoFar[q.name]; all.end.isBefore(next[q.name]) {
+			q.numbered = max(q.numbered, all.count)
+		}
+		if q.numbered == q.all.count && e.byName[q.name] == q {
+			delete(e.byName, q.name)
+		}
 	}
 	return nil
 }

@@ -35,6 +35,7 @@ type enqueuingStore struct {
 	isDown, refuses          atomic.Bool
 	losesAnswers             atomic.Bool
 	beforeUpdate             func()
+	unreadableQueue          string
 	commitTime, updateTime   time.Duration
 }
 
@@ -47,7 +48,20 @@ func (s *enqueuingStore) View(ctx context.Context, fn func(storage.Reader) error
 	if s.isDown.Load() {
 		return errors.New("the server is down")
 	}
-	return s.Store.View(ctx, fn)
+	return s.Store.View(ctx, func(r storage.Reader) error { return fn(readerWithout{r, s.unreadableQueue}) })
+}
+
+// readerWithout cannot read the scheduled messages of one queue.
+type readerWithout struct {
+	storage.Reader
+	queue string
+}
+
+func (r readerWithout) Scheduled(query storage.ScheduleQuery, visit func(inbox.Scheduled) (bool, error)) error {
+	if r.queue != "" && query.Queue == r.queue {
+		return errors.New("the queue is damaged")
+	}
+	return r.Reader.Scheduled(query, visit)
 }
 
 func (s *enqueuingStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
@@ -104,6 +118,13 @@ func (e *enqueuer) enqueue(first, last int) (payloads []string) {
 		}
 	}
 	return payloads
+}
+
+func (e *enqueuer) enqueueTo(queue string) {
+	e.t.Helper()
+	if err := e.Enqueue(e.t.Context(), app.Message{Queue: queue, Payload: []byte("0")}); err != nil {
+		e.t.Fatal(err)
+	}
 }
 
 func (e *enqueuer) wait(d time.Duration) {
@@ -235,6 +256,17 @@ func TestNumberingOutlastsAnOutageAndWarnsOnce(t *testing.T) {
 		if n := strings.Count(e.log.String(), "the server is down"); n != 1 {
 			e.t.Errorf("want one warning, got %q", e.log.String())
 		}
+	})
+}
+
+// Rules: LIB-18.4
+func TestAQueueThatCannotBeNumberedHoldsUpNoOther(t *testing.T) {
+	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.store.unreadableQueue = "damaged"
+		e.enqueueTo("damaged")
+		e.enqueue(1, 2)
+		e.wait(time.Second)
+		e.hasItems("1", "2")
 	})
 }
 

@@ -7,6 +7,8 @@ const (
 	maxHalvings = 5
 	// MaxEnqueuePause limits the result of [EnqueuePause].
 	MaxEnqueuePause = 100 * time.Millisecond
+	// MaxNumberedTogether limits the size of a group of [GroupForNumbering].
+	MaxNumberedTogether = 32
 )
 
 // NumberingLag returns by how many seconds the numbering of a queue is late, if its first waiting message has been due
@@ -24,4 +26,20 @@ func NumberingLag(dueAt, now int64) int64 {
 func EnqueuePause(lag int64, commitTime time.Duration) time.Duration {
 	slowdown := int64(1) << min(max(lag, 0), maxHalvings)
 	return min(time.Duration(slowdown-1)*commitTime, MaxEnqueuePause)
+}
+
+// GroupForNumbering divides queues into groups whose messages get their ids in one transaction (LIB-18.4). waiting
+// returns the number of a queue's messages. Unless a group has only one queue, it has at most [MaxRelease] messages, so
+// that a quiet queue does not wait for the backlog of a busy one.
+func GroupForNumbering[Queue any](queues []Queue, waiting func(Queue) int64) (groups [][]Queue) {
+	var messages int64 // of the last group
+	for _, queue := range queues {
+		last := len(groups) - 1
+		if fits := last >= 0 && len(groups[last]) < MaxNumberedTogether && messages+waiting(queue) <= MaxRelease; !fits {
+			groups, last, messages = append(groups, nil), last+1, 0
+		}
+		groups[last] = append(groups[last], queue)
+		messages += waiting(queue)
+	}
+	return groups
 }

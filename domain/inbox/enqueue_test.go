@@ -2,8 +2,11 @@ package inbox_test
 
 import (
 	"math"
+	"slices"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -34,6 +37,26 @@ func TestNumberingLagsOnceAMessageHasSurelyWaitedForASecond(t *testing.T) {
 	for dueAt, want := range map[int64]int64{math.MaxInt64: 0, now: 0, now - 1: 0, now - 2: 1, now - 60: 59} {
 		if got := inbox.NumberingLag(dueAt, now); got != want {
 			t.Errorf("due at %d: got %d, want %d", dueAt, got, want)
+		}
+	}
+}
+
+// Rules: LIB-18.4
+func TestQuietQueuesAreNumberedTogetherAndBusyOnesAlone(t *testing.T) {
+	ones := func(n int) []int64 { return slices.Repeat([]int64{1}, n) }
+	for _, test := range []struct {
+		name    string
+		waiting []int64
+		want    [][]int64
+	}{
+		{"no queue", nil, nil},
+		{"a full batch", []int64{1, inbox.MaxRelease - 1, 1}, [][]int64{{1, inbox.MaxRelease - 1}, {1}}},
+		{"a backlog", []int64{1, 9000, 2, 3}, [][]int64{{1}, {9000}, {2, 3}}},
+		{"many queues", ones(inbox.MaxNumberedTogether + 2), [][]int64{ones(inbox.MaxNumberedTogether), ones(2)}},
+	} {
+		got := inbox.GroupForNumbering(test.waiting, func(count int64) int64 { return count })
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", test.name, diff)
 		}
 	}
 }

@@ -99,6 +99,7 @@ BEGIN
   DECLARE
     _queue text;
     _first int := 1;    -- the index of the queue's first message
+    _before_all bigint := _last_item; -- the last id before the request's new items
     _before bigint;     -- the last id before the queue's new items
     _due bigint[];      -- the scheduled messages to release
     _chosen int[];      -- the indexes of the messages that become items
@@ -243,7 +244,7 @@ BEGIN
       END IF;
       outcomes := outcomes || cardinality(_due)::bigint || _trim;
     END LOOP;
-    IF results IS NULL AND _added = 0 THEN
+    IF results IS NULL AND _last_item = _before_all THEN
       RETURN;
     END IF;
 
