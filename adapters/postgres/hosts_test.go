@@ -83,7 +83,7 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 	connections := func() string {
 		return p.server.Query(t, "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", p.schema)
 	}
-	backends := func() string { // round trips would not do, because a stalled reader sends a heartbeat
+	backends := func() string {
 		return p.server.Query(t, "SELECT array_agg(pid ORDER BY pid)::text FROM pg_stat_activity WHERE application_name = $1", p.schema)
 	}
 	readTogether := func(readers int) {
