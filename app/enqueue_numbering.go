@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -55,6 +54,9 @@ type numberingGoal struct {
 	queue   *enqueuedQueue
 	through enqueuedPrefix
 }
+
+// remaining returns how many of the goal's messages may still lack their ids. The caller holds enqueuedQueues.mu.
+func (g numberingGoal) remaining() int64 { return g.through.count - g.queue.numbered }
 
 // numberingRun controls the goroutine.
 type numberingRun struct {
@@ -138,12 +140,10 @@ func (e *enqueuedQueues) markOverdue() {
 	}
 }
 
-// overdueGroups returns the goals of a check, in groups that can share their transactions. With all, they include the
-// messages that are not overdue yet.
-func (e *enqueuedQueues) overdueGroups(all bool) [][]numberingGoal {
+// overdueGoals returns the goals of a check. With all, they include the messages that are not overdue yet.
+func (e *enqueuedQueues) overdueGoals(all bool) (goals []numberingGoal) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	var goals []numberingGoal
 	for _, q := range e.byName {
 		goal := numberingGoal{queue: q, through: q.overdue}
 		if all {
@@ -153,22 +153,27 @@ func (e *enqueuedQueues) overdueGroups(all bool) [][]numberingGoal {
 			goals = append(goals, goal)
 		}
 	}
-	return inbox.GroupForNumbering(goals, numberingGoal.remaining)
+	return goals
 }
 
-// remaining returns how many of the goal's messages may still lack their ids. The caller holds enqueuedQueues.mu.
-func (g numberingGoal) remaining() int64 { return g.through.count - g.queue.numbered }
+// markReached notes that a goal's messages have become items. It forgets the queue if no message is left.
+func (e *enqueuedQueues) markReached(goal numberingGoal) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	q := goal.queue
+	q.numbered = max(q.numbered, goal.through.count)
+	if q.numbered == q.all.count && e.byName[q.name] == q {
+		delete(e.byName, q.name)
+	}
+}
 
 // numberOverdue is one check. With all, it also numbers the messages that are not overdue yet.
 func (in *Inbox) numberOverdue(ctx context.Context, all bool) (firstFailure error) {
 	in.backPressure.forgetLags() // until a batch shows otherwise, because a pause would not help while the lock is stuck
-	for _, group := range in.enqueued.overdueGroups(all) {
-		if len(group) > 1 && in.numberTogether(ctx, group...) == nil {
-			continue
-		}
-		for _, goal := range group { // one queue's failure must not hold up the others
-			firstFailure = cmp.Or(firstFailure, in.numberTogether(ctx, goal))
-		}
+	goals := in.enqueued.overdueGoals(all)
+	in.numberQuietQueues(ctx, goals)
+	for _, goal := range goals {
+		firstFailure = cmp.Or(firstFailure, in.reachGoal(ctx, goal))
 	}
 	if firstFailure != nil {
 		in.backPressure.forgetLags()
@@ -190,50 +195,33 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 	if q == nil {
 		return nil
 	}
-	return in.numberTogether(ctx, numberingGoal{queue: q, through: all})
+	return in.reachGoal(ctx, numberingGoal{queue: q, through: all})
 }
 
-// numberTogether is [Inbox.releaseThrough] for the goals that no other goroutine has reached meanwhile. It forgets each
-// queue in which no message is left. Only the numbering goroutine passes several goals, so the slots cannot deadlock.
-func (in *Inbox) numberTogether(ctx context.Context, goals ...numberingGoal) error {
-	for _, goal := range goals {
-		select {
-		case goal.queue.slot <- struct{}{}:
-			defer func() { <-goal.queue.slot }()
-		case <-ctx.Done(): // the store returns its error for that
-		}
+// reachGoal is [Inbox.releaseThrough], unless the goal has been reached meanwhile.
+func (in *Inbox) reachGoal(ctx context.Context, goal numberingGoal) error {
+	q := goal.queue
+	select {
+	case q.slot <- struct{}{}:
+		defer func() { <-q.slot }()
+	case <-ctx.Done(): // the store returns its error for that
 	}
 
-	e := in.enqueued
-	ends, enqueuedSoFar := queuePlaces{}, map[string]enqueuedPrefix{}
-	e.mu.Lock()
-	for _, goal := range goals {
-		if q := goal.queue; goal.remaining() > 0 {
-			ends[q.name], enqueuedSoFar[q.name] = goal.through.end, q.all
-		}
-	}
-	e.mu.Unlock()
-	if len(ends) == 0 {
+	in.enqueued.mu.Lock()
+	isReached, all := goal.remaining() <= 0, q.all
+	in.enqueued.mu.Unlock()
+	if isReached {
 		return nil
 	}
 
-	next, err := in.releaseThrough(ctx, ends)
+	next, err := in.releaseThrough(ctx, q.name, goal.through.end)
 	if err != nil {
 		return err
 	}
-
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for _, goal := range goals {
-		q := goal.queue
-		q.numbered = max(q.numbered, goal.through.count)
-		if all := enqueuedSoFar[q.name]; all.end.isBefore(next[q.name]) {
-			q.numbered = max(q.numbered, all.count)
-		}
-		if q.numbered == q.all.count && e.byName[q.name] == q {
-			delete(e.byName, q.name)
-		}
+	if all.end.isBefore(next) {
+		goal.through = all
 	}
+	in.enqueued.markReached(goal)
 	return nil
 }
 

@@ -37,7 +37,7 @@ func (in *Inbox) choosePurged(ctx context.Context, p Purge) (items purgeRange, s
 		return items, scheduled, err
 	}
 
-	if _, err := in.releaseThrough(ctx, queuePlaces{p.Queue: due.last}); err != nil {
+	if _, err := in.releaseThrough(ctx, p.Queue, due.last); err != nil {
 		return items, scheduled, err
 	}
 	err = in.store.View(ctx, func(r txn.Reader) (err error) {

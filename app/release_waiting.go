@@ -2,9 +2,7 @@ package app
 
 import (
 	"context"
-	"maps"
 	"math"
-	"slices"
 
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -31,85 +29,53 @@ func (in *Inbox) firstDue(r txn.Reader, queue string) (first place, _ error) {
 	return first, err
 }
 
-// queuePlaces has a place for each of some queues, by the queue's name.
-type queuePlaces map[string]place
-
-// releaseThrough turns the due messages of each queue into items, up to its given place and perhaps beyond, in as many
-// transactions as that takes. It returns [Inbox.firstDue] for each queue. After each batch, it tells Enqueue how far the
+// releaseThrough turns the due messages of a queue into items, up to the given place and perhaps beyond, in as many
+// transactions as that takes. It returns [Inbox.firstDue]. After each transaction, it tells Enqueue how far the
 // numbering lags (LIB-18.7).
-func (in *Inbox) releaseThrough(ctx context.Context, ends queuePlaces) (next queuePlaces, _ error) {
-	next, unfinished := queuePlaces{}, maps.Clone(ends)
+func (in *Inbox) releaseThrough(ctx context.Context, queue string, through place) (next place, _ error) {
 	for hasReleased := false; ; hasReleased = true {
 		err := in.store.View(ctx, func(r txn.Reader) (err error) {
-			for queue := range unfinished {
-				if next[queue], err = in.firstDue(r, queue); err != nil {
-					return err
-				}
-			}
-			return nil
+			next, err = in.firstDue(r, queue)
+			return err
 		})
 		if err != nil {
-			return nil, err
+			return place{}, err
 		}
-
-		for queue, end := range unfinished {
-			if hasReleased {
-				in.backPressure.setLag(queue, inbox.NumberingLag(next[queue].at, in.now()))
-			}
-			if end.isBefore(next[queue]) {
-				delete(unfinished, queue)
-			}
+		if hasReleased {
+			in.backPressure.setLag(queue, inbox.NumberingLag(next.at, in.now()))
 		}
-		if len(unfinished) == 0 {
+		if through.isBefore(next) {
 			return next, nil
 		}
 
-		if err := in.releaseBatch(ctx, unfinished); err != nil {
-			return nil, err
+		err = in.releaseBatch(ctx, queue, func(r txn.Reader) (isDone bool, _ error) { // by others, who had the lock first
+			first, err := in.firstDue(r, queue)
+			return through.isBefore(first), err
+		})
+		if err != nil {
+			return place{}, err
 		}
+		in.notifier.announce(queue)
 	}
 }
 
 // regularReleaseSeconds is how long releaseBatch does without optimistic publishes after a refusal.
 const regularReleaseSeconds = 10
 
-// releaseBatch is [Inbox.releaseQueue] for several queues, and for a caller that releases again and again. A server
-// refuses only after it has done the work, and keeps refusing while a full queue drops items that a filter must judge.
-// Each process would then repeat that work in vain.
-func (in *Inbox) releaseBatch(ctx context.Context, ends queuePlaces) error {
+// releaseBatch is [Inbox.releaseQueue] for a caller that releases again and again. A server refuses only after it has
+// done the work, and keeps refusing while a full queue drops items that a filter must judge. Each process would then
+// repeat that work in vain.
+// A regular transaction first calls skips, as in [insertion].
+func (in *Inbox) releaseBatch(ctx context.Context, queue string, skips func(txn.Reader) (bool, error)) error {
 	sinceRefusal := in.now() - in.releaseRefusedAt.Load()
 	if sinceRefusal < 0 || sinceRefusal > regularReleaseSeconds {
-		if stored, err := in.releaseOptimistically(ctx, slices.Sorted(maps.Keys(ends))); stored || err != nil {
+		stored, err := in.insertOptimistically(ctx, optimisticInsertion{queues: []queueCalls{{queue: queue}}})
+		if stored || err != nil {
 			return err
 		}
 		in.releaseRefusedAt.Store(in.now())
 	}
-
-	for queue, end := range ends {
-		err := in.releaseRegularly(ctx, queue, func(r txn.Reader) (isDone bool, _ error) { // by others, who had the lock first
-			first, err := in.firstDue(r, queue)
-			return end.isBefore(first), err
-		})
-		if err != nil {
-			return err
-		}
-		in.notifier.announce(queue)
-	}
-	return nil
-}
-
-// releaseOptimistically releases a batch of each queue in one commit, and wakes this process's waiters.
-func (in *Inbox) releaseOptimistically(ctx context.Context, queues []string) (stored bool, err error) {
-	var insertion optimisticInsertion
-	for _, queue := range queues {
-		insertion.queues = append(insertion.queues, queueCalls{queue: queue})
-	}
-	if stored, err = in.insertOptimistically(ctx, insertion); stored {
-		for _, queue := range queues {
-			in.notifier.announce(queue)
-		}
-	}
-	return stored, err
+	return in.releaseRegularly(ctx, queue, skips)
 }
 
 // awaitsOnlyItsID reports whether a message is due, and was enqueued or published in a caller's transaction. To its
@@ -133,7 +99,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 	if err != nil || last == (place{}) {
 		return err
 	}
-	_, err = in.releaseThrough(ctx, queuePlaces{queue: last})
+	_, err = in.releaseThrough(ctx, queue, last)
 	return err
 }
 

@@ -3,9 +3,12 @@ package postgres_test
 import (
 	"math"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -15,17 +18,24 @@ func TestManyQuietQueuesGetTheirIDsInFewCommits(t *testing.T) {
 	t.Parallel()
 	const queues = 200
 	p := direct(t).(place)
-	c := newEnqueuer(t, p.address)
-	enqueueToAll := func(payload string) {
-		for n := range queues {
-			if err := c.Enqueue(t.Context(), app.Message{Queue: "q" + strconv.Itoa(n), Payload: []byte(payload)}); err != nil {
-				t.Fatal(err)
+	store := openPatiently(t, p.address)
+	defer store.Close()
+	in := must(app.NewInternal(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()}))
+	must(in.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("0")})) // the first write checks the schema
+
+	var callers sync.WaitGroup
+	for n := range queues {
+		callers.Go(func() {
+			for _, text := range []string{"1", "2"} {
+				if err := in.Enqueue(t.Context(), app.Message{Queue: "q" + strconv.Itoa(n), Payload: []byte(text)}); err != nil {
+					t.Error(err)
+				}
 			}
-		}
+		})
 	}
-	enqueueToAll("1") // this also records the limits
-	enqueueToAll("2")
+	callers.Wait()
 	eventually(t, "the messages are items", func() bool { return p.server.Query(t, "SELECT count(*) FROM "+p.schema+".scheduled") == "0" })
+	in.FinishEnqueues()
 
 	inOrder := "SELECT count(*) FROM (SELECT FROM " + p.schema + ".item WHERE queue <> 'q' GROUP BY queue " +
 		"HAVING string_agg(convert_from(payload, 'UTF8'), '' ORDER BY id) = '12') AS queues"
