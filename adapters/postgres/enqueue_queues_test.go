@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"math"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -46,6 +48,24 @@ func TestManyQuietQueuesGetTheirIDsInFewCommits(t *testing.T) {
 	if commits > queues/2 {
 		t.Errorf("the items come from %d commits", commits)
 	}
+}
+
+// A shared transaction releases only one batch of each queue.
+// Rules: LIB-18.3
+func TestPublishFollowsAnEnqueuedMessageThatASharedTransactionLeftWaiting(t *testing.T) {
+	t.Parallel()
+	const backlog = 3 * inbox.MaxRelease
+	p := direct(t).(place)
+	c := newEnqueuer(t, p.address)
+	leaveWaiting(t, c, "0", backlog)
+	if err := c.Enqueue(t.Context(), app.Message{Queue: "other", Payload: []byte("0")}); err != nil {
+		t.Fatal(err)
+	}
+	c.enqueue(t, "3")
+	app.InternalOf(c.Inbox).FinishEnqueues()
+
+	c.publish(t)
+	p.hasPayloads(t, "item", "1 2"+strings.Repeat(" 0", backlog)+" 3 1")
 }
 
 // Another process may have numbered the request's last queue just before.

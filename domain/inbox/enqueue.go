@@ -29,8 +29,8 @@ func EnqueuePause(lag int64, commitTime time.Duration) time.Duration {
 }
 
 // GroupForNumbering divides queues into groups whose messages get their ids in one transaction (LIB-18.4). waiting
-// returns the number of a queue's messages. Unless a group has only one queue, it has at most [MaxRelease] messages, so
-// that a quiet queue does not wait for the backlog of a busy one.
+// returns how many of a queue's messages the caller has enqueued. Unless a group has only one queue, it has at most
+// [MaxRelease] of those, which keeps its transaction short unless other processes have left a backlog.
 func GroupForNumbering[Queue any](queues []Queue, waiting func(Queue) int64) (groups [][]Queue) {
 	var messages int64 // of the last group
 	for _, queue := range queues {
