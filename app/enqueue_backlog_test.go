@@ -130,8 +130,9 @@ func TestEnqueueIsNotSlowedDownInVain(t *testing.T) {
 // Rules: LIB-18.7
 func TestBackPressureSparesOccasionalCallsAndShortDeadlines(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.store.updateTime = 4 * time.Second
 		e.enqueue(1, 3*inbox.MaxRelease)
-		e.store.commitTime, e.store.updateTime = 10*time.Millisecond, 4*time.Second
+		e.store.commitTime = 10 * time.Millisecond
 		if _, slowest := e.enqueueFor(6 * time.Second); slowest < 4*e.store.commitTime || slowest > e.store.commitTime+inbox.MaxEnqueuePause {
 			e.t.Errorf("the slowest call has taken %v", slowest)
 		}
@@ -152,8 +153,9 @@ func TestBackPressureSparesOccasionalCallsAndShortDeadlines(t *testing.T) {
 // startLagging leaves a backlog, and returns when its numbering has begun to slow Enqueue down.
 func (e *enqueuer) startLagging() {
 	e.t.Helper()
+	e.store.updateTime = 4 * time.Second
 	e.enqueue(1, 3*inbox.MaxRelease)
-	e.store.commitTime, e.store.updateTime = 10*time.Millisecond, 4*time.Second
+	e.store.commitTime = 10 * time.Millisecond
 	e.wait(5 * time.Second)
 	if !e.isSlowedDown() {
 		e.t.Fatal("the backlog causes no back pressure")

@@ -56,10 +56,10 @@ func TestMessagesBehindAnotherQueuesBacklogAreStillNumbered(t *testing.T) {
 // Rules: LIB-18.3, LIB-18.4
 func TestPublishDoesNotWaitForTheBacklogOfAnotherQueue(t *testing.T) {
 	withEnqueuer(t, app.Options{}, func(e *enqueuer) {
+		e.store.updateTime = time.Second
 		e.leaveBacklog("busy", 10*inbox.MaxRelease)
 		e.enqueueTo("busy")
 		e.enqueue(1, 1)
-		e.store.updateTime = time.Second
 		e.wait(1900 * time.Millisecond)
 
 		begun := time.Now()
