@@ -1,9 +1,10 @@
-"""What becomes of a job whose handler yields, or raises an exception group."""
+"""What becomes of a job whose handler yields, or raises a chained exception or an exception group."""
 
 from __future__ import annotations
 
 import asyncio
 import builtins
+import itertools
 import pathlib
 import sys
 from collections.abc import AsyncIterator, Callable, Iterator
@@ -114,3 +115,48 @@ def test_dead_letter_has_the_error_inside_a_task_group(path: pathlib.Path) -> No
             tasks.create_task(load())
 
     assert errors_after_one_attempt(path, work, "awaited") == ["LookupError: no such customer"]
+
+
+def chain(*errors: BaseException) -> BaseException:
+    """Make each error the cause of the one before it, and return the first."""
+    for error, cause in itertools.pairwise(errors):
+        error.__cause__ = cause
+    return errors[0]
+
+
+# Rules: PY-7.4
+@pytest.mark.parametrize("kind", [Park, RuntimeError])
+def test_dead_letter_has_the_cause_of_its_error(path: pathlib.Path, kind: type[Exception]) -> None:
+    def work(_: object) -> None:
+        try:
+            raise LookupError("no such customer")
+        except LookupError as error:
+            raise kind("cannot bill") from error
+
+    (error,) = errors_after_one_attempt(path, work, "thread")
+    assert error.endswith(f"{kind.__name__}: cannot bill; caused by LookupError: no such customer")
+
+
+# Rules: PY-7.4
+def test_causes_are_listed_outermost_first() -> None:
+    expected = "OSError: a; caused by ValueError: b"
+    assert result_of(chain(OSError("a"), ValueError("b")))["error"] == expected
+    assert result_of(chain(RetryAfter(5), OSError("a"), ValueError("b")))["error"] == expected
+
+    circular = OSError("a")
+    assert result_of(chain(circular, ValueError("b"), circular))["error"] == expected
+
+
+# Rules: PY-7.4
+def test_exception_that_was_only_being_handled_is_not_a_cause() -> None:
+    error = OSError("a")
+    error.__context__ = ValueError("b")
+    assert result_of(error)["error"] == "OSError: a"
+
+
+# Rules: PY-7.4, PY-7.13
+@needs_groups
+def test_cause_that_is_a_group_is_described_by_its_leaves() -> None:
+    error = chain(Park("a"), group([OSError("b"), [chain(OSError("c"), ValueError("d"))]]))
+    expected = "tundish.Park: a; caused by OSError: b; OSError: c; caused by ValueError: d"
+    assert result_of(error) == {"error": expected, "park": True}

@@ -18,7 +18,7 @@ def result_of(error: BaseException | None) -> dict[str, Any]:
     leaves = _leaves(error)
     delays = [leaf._seconds for leaf in leaves if isinstance(leaf, RetryAfter)]
     if len(delays) == len(leaves):
-        causes = [leaf.__cause__ for leaf in leaves if leaf.__cause__ is not None]  # from "raise ... from error"
+        causes = _causes(leaves)
         postponement = {"retry_after": f"{max(delays)}s"}
         return postponement | {"error": _reason(causes)} if causes else postponement
     return {"error": _reason(leaves), "park": all(isinstance(leaf, Park) for leaf in leaves)}
@@ -41,7 +41,18 @@ def _leaves(error: Any) -> list[BaseException]:
     return [leaf for inner in error.exceptions for leaf in _leaves(inner)]
 
 
+def _causes(errors: list[BaseException]) -> list[BaseException]:
+    """Return the exceptions that the given ones were chained to with "raise ... from error"."""
+    return [leaf for error in errors if error.__cause__ is not None for leaf in _leaves(error.__cause__)]
+
+
 def _reason(errors: list[BaseException]) -> str:
-    """Return a text that the program accepts, whatever the errors say. It has each different error once."""
-    texts = dict.fromkeys("".join(traceback.format_exception_only(error)).strip() for error in errors)
-    return "; ".join(texts)[:MAX_REASON].encode(errors="replace").decode()
+    """Return a text that the program accepts, whatever the errors say. The errors come first, and then their causes."""
+    levels = []
+    seen: set[int] = set()  # a chain of causes can be circular
+    while errors:
+        texts = dict.fromkeys("".join(traceback.format_exception_only(error)).strip() for error in errors)
+        levels.append("; ".join(texts))
+        seen.update(map(id, errors))
+        errors = [cause for cause in _causes(errors) if id(cause) not in seen]
+    return "; caused by ".join(levels)[:MAX_REASON].encode(errors="replace").decode()
