@@ -48,7 +48,7 @@ func TestServerCountsTheAttemptsOfACommittingRunner(t *testing.T) {
 		t.Fatalf("%v: %s", err, output)
 	}
 
-	for _, job := range []string{"touch one", "touch broken", "touch two"} {
+	for _, job := range []string{"touch one", "touch broken", "test -e broken && mv broken two || touch broken"} {
 		f.run("publish", "jobs", "--raw", job)
 	}
 	runner := command(t, f.b, f.dir, f.flags[0], "work", "night", "--queue", "jobs", "--commit", "--check", "! test -e broken", "--", "sh", "-c", "head -n 1 | sh")
@@ -58,5 +58,10 @@ func TestServerCountsTheAttemptsOfACommittingRunner(t *testing.T) {
 	got := f.run("list", "jobs", "--jq", `.deliveries[0] | if .state == "dead" then .attempts else .state end`)
 	if got != "done\n3\ndone\n" {
 		t.Errorf("the jobs are\n%s%s", got, output)
+	}
+	for job, want := range map[string]string{"1": "[]\n", "2": "[1,2,3]\n", "3": "[1]\n"} {
+		if got := f.run("show", job, "--jq", "[.history[]?.attempt]"); got != want {
+			t.Errorf("job %s has failures of the attempts %s, want %s", job, got, want)
+		}
 	}
 }

@@ -74,6 +74,23 @@ func (l Lease) Failure(reason string, now int64) Failure {
 	}
 }
 
+// FailedAttempt is an attempt that a worker retried without releasing its lease.
+type FailedAttempt struct {
+	Reason string
+	At     int64 // Unix seconds
+}
+
+// AfterFailures returns the lease as it is after the given attempts, the first of which is the lease's own, and a record
+// of each. So an attempt is never used up without a failure in the history (ACK-4.3).
+func (l Lease) AfterFailures(attempts []FailedAttempt) (Lease, []Failure) {
+	var failures []Failure
+	for _, attempt := range attempts {
+		failures = append(failures, l.Failure(attempt.Reason, attempt.At))
+		l.Attempts++
+	}
+	return l, failures
+}
+
 // AppendFailure returns a history with f added. The history argument holds the failures of f's item in its
 // subscription, sorted by number, and is not modified. The PostgreSQL function tundish_add_failure duplicates this rule
 // (ACK-4.3).
