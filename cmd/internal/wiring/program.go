@@ -15,7 +15,7 @@ import (
 )
 
 // version is the newest one in CHANGELOG.md. The Makefile and the Python build read this line.
-const version = "0.15.0"
+const version = "0.16.0"
 
 // Program returns the parts of the program that tundish and tundish-net have in common. It also points the
 // default logger at the program's standard error.

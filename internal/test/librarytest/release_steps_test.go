@@ -13,26 +13,7 @@ type upgradeStep struct {
 }
 
 // upgradeSteps excuses the breaks since the last release. Each release empties it.
-var upgradeSteps = []upgradeStep{
-	{quote: "set `UserInbox: true`", edits: []string{
-		`tundish.Options{Database: os.Getenv("INBOX")}`, `tundish.Options{Database: os.Getenv("INBOX"), UserInbox: true}`,
-		"tundish.Open(ctx, tundish.Options{})", "tundish.Open(ctx, tundish.Options{UserInbox: true})",
-	}},
-	{quote: "add an `Equal` method", names: []string{"ports.Expressions"}},
-	{quote: "add `ScheduledHeads` to it, and delete `StatesNamed`", names: []string{"ports/storage.Remote", "ports/storage.Remote.StatesNamed"}},
-	{quote: "Add `SetPaused`", names: []string{"ports/storage.SubscriptionWriter"}},
-	{quote: "Add `Failures`, `AddFailure` and `EndRound`", names: []string{"ports/storage.Reader", "ports/storage.Writer"}},
-	{quote: "Delete `RemoveStatesUnder`", names: []string{"ports/storage.StateWriter", "ports/storage.StateWriter.RemoveStatesUnder"}},
-	{quote: "remove its `building` parameter", names: []string{"ports/storage.Operated.Prepare"}},
-	{quote: "Add the `at` parameter to `LaneWriter.Remove`", names: []string{"ports/storage.LaneWriter.Remove"}},
-	{quote: "Add the `failure` parameter to `SettleHook`", names: []string{"ports/storage.OutboxUpkeep.SettleHook"}, edits: []string{
-		"done bool, again time.Time) error", "done bool, again time.Time, failure string) error",
-		"done, again)", "done, again, failure)",
-	}},
-	{quote: "Add `workspaces` as the first parameter of `DueHooks`", names: []string{"ports/storage.OutboxReader.DueHooks"}},
-	{quote: "Add `Dedupe` and `FailedHooks`", names: []string{"ports/storage.OutboxReader"}},
-	{quote: "Add `HookRoutes` and `UpdateHookRoutes`", names: []string{"ports/storage.Outbox", "ports/storage.Store", "ports/porttest.OutboxStore"}},
-}
+var upgradeSteps = []upgradeStep{}
 
 func TestEachBreakHasAnUpgradeStep(t *testing.T) {
 	guide := edition{}.read(t, "docs/guides/upgrading.md")

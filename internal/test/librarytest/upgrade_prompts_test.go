@@ -99,6 +99,13 @@ func (o oldOutbox) listedByRelease() (lines []string) {
 	return lines
 }
 
+// hasFactColumns reports whether a file is from 0.15.0 or later. Those releases list more than the stored sentences, so
+// cmd/tundish compares their recorded output instead.
+func (o oldOutbox) hasFactColumns() (has bool) {
+	check(o.db.QueryRow("SELECT count(*) FROM pragma_table_info('outbox_entry') WHERE name = 'turn_wait_ms'").Scan(&has))
+	return has
+}
+
 func listedToday(t *testing.T, store storage.Outbox) (lines []string) {
 	for _, e := range must(must(outbox.New(outbox.Options{Store: store})).List(t.Context(), "", "")) {
 		lines = append(lines, strings.Join([]string{e.ID, e.Status, e.Reason, e.LastError, e.ParkedError}, "|"))
@@ -128,6 +135,10 @@ func TestThePromptsOfEachRecordedFileAreListedAsBefore(t *testing.T) {
 		}
 		for _, archive := range archives {
 			old := oldOutboxInFile(t, archive)
+			if old.hasFactColumns() {
+				check(old.db.Close())
+				continue
+			}
 			want := old.listedByRelease()
 			equal(t, archive, listedToday(t, old.migrate()), want)
 		}

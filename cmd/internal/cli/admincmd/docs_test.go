@@ -64,7 +64,7 @@ func TestHostTopicsPrintOnlyTheirOwnSection(t *testing.T) {
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first":   "read Security (tundish docs security) first",
-		"[the\nsteps](upgrading.md#from-0140)": "the\nsteps (see \"From 0.14.0\" in tundish docs upgrading)",
+		"[the\nsteps](upgrading.md#from-0150)": "the\nsteps (see \"From 0.15.0\" in tundish docs upgrading)",
 		"[its recipes](go.md#recipes)":         "its recipes (tundish docs go)",
 		"[Rules](../rules.md#the-outbox)":      "Rules (docs/rules.md in the repository)",
 		"[Fields](" + jsonFieldsLink + ")":     "Fields (tundish docs json)",
