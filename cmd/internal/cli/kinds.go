@@ -43,14 +43,18 @@ func (env *Env) NoSubscriptionRemedy(all service.Directory, name string) string 
 	return "tundish subscriptions lists them"
 }
 
-// NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its name
-// may be mistyped (CARE-6). It reports whether it did. It ignores errors, because the command has
+// NoteIfQueueMissing prints a note if a queue has no items, scheduled messages or subscriptions, because its name
+// may be mistyped (CARE-6.7). It reports whether it did. It ignores errors, because the command has
 // already read the database.
 func (env *Env) NoteIfQueueMissing(ctx context.Context, in *app.Internal, queue string) (missing bool) {
 	all, err := service.ReadDirectory(ctx, in)
 	if err != nil || slices.Contains(all.QueueNames(), queue) {
 		return false
 	}
+	if scheduled, err := in.ListScheduled(ctx, queue, 1); err != nil || len(scheduled) > 0 {
+		return false
+	}
+
 	remedy := "tundish list names the queues"
 	if advice := env.KindAdvice(all, queue); advice != "" {
 		remedy = advice

@@ -26,7 +26,7 @@ type listInput struct {
 type listOutput struct {
 	// Exactly one of Queues and Items is present, even if it is empty.
 	Queues  []inbox.QueueCount `json:"queues,omitzero" jsonschema:"without queue: those that hold items"`
-	Items   []itemOutput       `json:"items,omitzero" jsonschema:"of the queue, oldest first; none if there is no such queue"`
+	Items   []itemOutput       `json:"items,omitzero" jsonschema:"of the queue, oldest first; none if there is no such queue; id is 0 for a due message until a publish or pull gives it one"`
 	LeftOut int                `json:"left_out,omitempty" jsonschema:"how many older items were left out because the answer would be too long"`
 }
 
@@ -50,7 +50,7 @@ func (s *server) addList(to *sdk.Server) {
 
 		err = s.WithService(ctx, c, func(svc *service.Service) (err error) {
 			if input.Queue == "" {
-				found, err := svc.Inbox.Queues(ctx)
+				found, err := svc.Inbox.QueuesWithDue(ctx)
 				if err != nil {
 					return err
 				}
@@ -96,7 +96,7 @@ func (l listInput) items(ctx context.Context, in *app.Internal) (out []itemOutpu
 
 	size := 0
 	out = []itemOutput{}
-	err = in.List(ctx, request, func(view app.ItemView) error {
+	err = in.ListWithDue(ctx, request, func(view app.ItemView) error {
 		out = append(out, itemOf(view))
 		size += len(out[len(out)-1].Payload)
 		for size > maxListBytes && len(out) > 1 {

@@ -27,7 +27,7 @@ func TestAllReportsAgreeWithWhatPullsDeliver(t *testing.T) {
 
 			said := h.readReports()
 			h.compareClaims(said)
-			for _, b := range Backlogs(said.overview, said.bounds) {
+			for _, b := range Backlogs(said.overview, said.bounds, nil) {
 				h.compareBacklog(said, b, h.drain(b))
 			}
 		})

@@ -5,19 +5,21 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// Backlogs returns the backlog of each position in an overview, by subscription and subscriber (SEE-1.14).
-func Backlogs(all app.Overview, bounds Bounds) (backlogs []backlog.Backlog) {
+// Backlogs returns the backlog of each position in an overview, by subscription and subscriber (SEE-1.14). sessions has the
+// agents with sessions on this machine, and may be nil.
+func Backlogs(all app.Overview, bounds Bounds, sessions map[string]session.Agent) (backlogs []backlog.Backlog) {
 	for _, sub := range all.Subscriptions {
-		backlogs = append(backlogs, backlogsOf(sub, bounds)...)
+		backlogs = append(backlogs, backlogsOf(sub, bounds, sessions)...)
 	}
 	return backlogs
 }
 
-func backlogsOf(sub app.SubscriptionStatus, bounds Bounds) (backlogs []backlog.Backlog) {
+func backlogsOf(sub app.SubscriptionStatus, bounds Bounds, sessions map[string]session.Agent) (backlogs []backlog.Backlog) {
 	readers := sub.Subscribers
 	if sub.Rules.Share == inbox.One {
 		if len(readers) == 0 && isBranchSubscription(sub) { // it only keeps a position for the next session on its branch
@@ -28,15 +30,16 @@ func backlogsOf(sub app.SubscriptionStatus, bounds Bounds) (backlogs []backlog.B
 
 	for _, lag := range readers {
 		backlogs = append(backlogs, backlog.Backlog{
-			Subscription: inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules},
-			Reader:       lag.Subscriber,
-			NextAt:       lag.NextAt,
-			Unread:       lag.Unread,
-			Age:          lag.Age,
-			IsBound:      bounds.Of(sub.Subscription, lag.Subscriber).UnreadIsBound,
-			Rejected:     lag.Rejected,
-			Running:      sub.Running,
-			IsPaused:     sub.Paused,
+			Subscription:   inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules},
+			Reader:         lag.Subscriber,
+			NextAt:         lag.NextAt,
+			IsReaderClosed: Agent{Wake: sessions[lag.Subscriber]}.Closed(),
+			Unread:         lag.Unread,
+			Age:            lag.Age,
+			IsBound:        bounds.Of(sub.Subscription, lag.Subscriber).UnreadIsBound,
+			Rejected:       lag.Rejected,
+			Running:        sub.Running,
+			IsPaused:       sub.Paused,
 		})
 	}
 	return backlogs
@@ -69,7 +72,7 @@ func (status *Status) addBacklog(sub app.SubscriptionStatus, b backlog.Backlog, 
 	}
 
 	switch b.StandingAt(now) {
-	case backlog.Fine:
+	case backlog.Fine, backlog.Closed: // addClosedBacklogs reports the latter together
 		return
 	case backlog.Late:
 		finding.Agent, finding.Text = b.Reader, lateText(sub, b)

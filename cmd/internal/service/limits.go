@@ -69,7 +69,7 @@ func CauseOfRemoval(ctx context.Context, in *app.Internal, configured map[string
 	if err != nil {
 		return retention.NotByLimit, err
 	}
-	all, err := ReadDirectory(ctx, in)
+	stored, err := in.Queues(ctx) // retention does not count due messages
 	if err != nil {
 		return retention.NotByLimit, err
 	}
@@ -79,7 +79,7 @@ func CauseOfRemoval(ctx context.Context, in *app.Internal, configured map[string
 		limits[i] = limit.Retention()
 	}
 	var count int64
-	for _, q := range all.Queues {
+	for _, q := range stored {
 		if q.Queue == queue {
 			count = q.Count
 		}

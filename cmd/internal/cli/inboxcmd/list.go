@@ -30,6 +30,9 @@ done or dead. When piped, the output is JSON lines. With --json or --jq, each
 line also includes those states in the "deliveries" field. --jq sees only the
 items within --limit.
 
+A scheduled or enqueued message counts as an item once it's due, but gets its ID
+only from the next publish or pull. Until then, its ID is "-", or 0 in JSON.
+
 --dead lists dead letters, which are items whose last attempt failed. It checks
 every subscription unless you specify a subscription or a queue, and --limit
 applies to each subscription separately. Use "tundish unpark" to retry them.
@@ -133,7 +136,7 @@ func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string)
 }
 
 func listQueues(ctx context.Context, env *cli.Env, in *app.Internal) error {
-	queues, err := in.Queues(ctx)
+	queues, err := in.QueuesWithDue(ctx)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ type itemList struct {
 	pending      []app.ItemView // of one queue; their deliveries are read together
 	pendingBytes int
 	table        jobTable
+	hasDue       bool // a listed item has no id yet
 }
 
 // The limits of itemList.pending.
@@ -47,13 +48,13 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Internal, request app.
 	list := &itemList{env: env, in: in, isTable: env.IsSurelyForPerson()}
 	foundAny, isCut := false, false
 	for _, each := range requests {
-		oldest, count, err := list.add(ctx, each)
+		count, err := list.add(ctx, each)
 		if err != nil {
 			return err
 		}
 		foundAny = foundAny || count > 0
 		mayBeCut := notesCut && count == each.Limit
-		isCut = isCut || mayBeCut && hasOlder(ctx, in, each, oldest)
+		isCut = isCut || mayBeCut && hasMore(ctx, in, each)
 	}
 
 	env.PrintTable(list.table.table(request.Queue == "" && request.Subscription == ""))
@@ -68,17 +69,20 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Internal, request app.
 		env.Note("there are no such items")
 	}
 	if list.isTable && request.Queue != "" && !request.Parked {
-		noteScheduled(ctx, env, in, request.Queue)
+		noteScheduled(ctx, env, in, request.Queue, list.hasDue)
 	}
 	return nil
 }
 
-// noteScheduled says if a queue has scheduled items, which a list leaves out until they are due.
-func noteScheduled(ctx context.Context, env *cli.Env, in *app.Internal, queue string) {
-	if next, _ := in.ListScheduled(ctx, queue, 1); len(next) > 0 { // after an error there is simply no note
-		_ = env.Flush() // so that the note follows the list; the command's last flush reports an error
-		env.Note("the next scheduled item is due %s; %s lists those",
-			humanize.Distance(next[0].At, env.Clock.Now().Unix()), env.CommandLine("list", queue, "--scheduled"))
+// noteScheduled explains the listed items without ids, if there are any. Otherwise it says if the queue has scheduled
+// items, which a list leaves out until they are due.
+func noteScheduled(ctx context.Context, env *cli.Env, in *app.Internal, queue string, hasListedDue bool) {
+	_ = env.Flush() // so that the note follows the list; the command's last flush reports an error
+	command := env.CommandLine("list", queue, "--scheduled")
+	if hasListedDue {
+		env.Note("items without an ID get one from the next publish or pull; for the numbers that unschedule takes, run %s", command)
+	} else if next, _ := in.ListScheduled(ctx, queue, 1); len(next) > 0 { // after an error there is simply no note
+		env.Note("the next scheduled item is due %s; %s lists those", humanize.Distance(next[0].At, env.Clock.Now().Unix()), command)
 	}
 }
 
@@ -88,20 +92,22 @@ func noteCutList(env *cli.Env, which string, limit int64) {
 	env.Note("this covers only the %s %s; --limit -1 covers all", which, humanize.Count(limit, "item"))
 }
 
-// hasOlder reports whether a request would select an item before oldest if its limit were higher.
-func hasOlder(ctx context.Context, in *app.Internal, request app.List, oldest int64) (found bool) {
+// hasMore reports whether a request would select more items if its limit were higher.
+func hasMore(ctx context.Context, in *app.Internal, request app.List) bool {
 	request.Limit++
-	_ = in.List(ctx, request, func(item app.ItemView) error { // after an error there is simply no note
-		found = item.ID < oldest
-		return context.Canceled
+	var count int64
+	_ = in.ListWithDue(ctx, request, func(app.ItemView) error { // after an error there is simply no note
+		count++
+		return nil
 	})
-	return found
+	return count == request.Limit
 }
 
-// add lists the items of a complete request, and returns the id of the first and their number.
-func (l *itemList) add(ctx context.Context, request app.List) (oldest, count int64, err error) {
-	err = l.in.List(ctx, request, func(item app.ItemView) error {
-		oldest, count = cmp.Or(oldest, item.ID), count+1
+// add lists the items of a complete request, and returns their number.
+func (l *itemList) add(ctx context.Context, request app.List) (count int64, err error) {
+	err = l.in.ListWithDue(ctx, request, func(item app.ItemView) error {
+		count++
+		l.hasDue = l.hasDue || item.ID == 0
 		if !l.isTable && !l.env.JSON { // scripts compare this output
 			return l.env.PrintRaw(withGivenReasons(item).JSON())
 		}
@@ -111,7 +117,7 @@ func (l *itemList) add(ctx context.Context, request app.List) (oldest, count int
 		}
 		return l.flush(ctx, request.Subscription)
 	})
-	return oldest, count, cmp.Or(err, l.flush(ctx, request.Subscription))
+	return count, cmp.Or(err, l.flush(ctx, request.Subscription))
 }
 
 func (l *itemList) flush(ctx context.Context, subscription string) error {
@@ -151,6 +157,11 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 		key = cli.Excerpt(*job.Key)
 	}
 
+	id := "-"
+	if job.ID != 0 {
+		id = number(job.ID)
+	}
+
 	deliveries := job.Deliveries
 	if len(deliveries) == 0 {
 		deliveries = []jobs.Delivery{{}}
@@ -167,7 +178,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 			notes = append(notes, "postponed: "+cli.Excerpt(d.Postponed))
 		}
 
-		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, d.State.Word(), d.Owner, key, payload})
+		t.rows = append(t.rows, []string{id, published, d.Subscription, d.State.Word(), d.Owner, key, payload})
 		t.notes = append(t.notes, notes)
 		if !slices.Contains(t.subscriptions, d.Subscription) {
 			t.subscriptions = append(t.subscriptions, d.Subscription)

@@ -2,7 +2,12 @@
 // metrics all read the same backlogs.
 package backlog
 
-import "github.com/tundish-go/tundish/domain/inbox"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
 
 // Ages of the oldest unread item, in seconds.
 const (
@@ -10,7 +15,12 @@ const (
 	LateAge = 3600
 	// overdueAge is the age from which it needs the user although its readers are at work. They may hang, or be too slow.
 	overdueAge = 24 * 3600
+	// staleAge is the age from which the backlog of a closed session no longer gets an entry of its own.
+	staleAge = 7 * 24 * 3600
 )
+
+// maxRecent is how many backlogs of closed sessions get entries of their own.
+const maxRecent = 3
 
 // Backlog is what waits after one position: that of a subscriber, or under share one that of the whole subscription.
 type Backlog struct {
@@ -18,6 +28,9 @@ type Backlog struct {
 	// Reader is the subscriber. Under share one, it is the one that may pull first, or empty if there is none.
 	Reader string
 	NextAt int64 // the Unix second from which Reader may pull again, or inbox.Suspended
+	// IsReaderClosed is set if this machine knows that Reader's sessions have ended. The database learns that only from
+	// the next sweep, if a session was killed.
+	IsReaderClosed bool
 
 	Unread   int64
 	Age      int64 // of the oldest unread item, in seconds
@@ -36,6 +49,7 @@ const (
 	InProgress Standing = "in progress" // its old jobs are queued behind running jobs
 	HeldBack   Standing = "held back"   // by the rule Every
 	Deserted   Standing = "deserted"    // the subscription has no subscriber
+	Closed     Standing = "closed"      // its readers' sessions are closed
 	Late       Standing = "late"
 )
 
@@ -46,7 +60,8 @@ func (b Backlog) IsShared() bool { return b.Subscription.Rules.Share == inbox.On
 // anyway, because their senders expect a result.
 func (b Backlog) AwaitsClosedSession() bool {
 	isMailbox := inbox.MailboxOwner(b.Subscription.Rules.Queue) != ""
-	return b.NextAt == inbox.Suspended && !b.IsShared() && !isMailbox
+	isClosed := b.NextAt == inbox.Suspended || b.IsReaderClosed
+	return isClosed && !b.IsShared() && !isMailbox
 }
 
 // StandingAt judges the backlog at a Unix second. A pause is reported in its place, and sessions manage branch subscriptions.
@@ -56,16 +71,27 @@ func (b Backlog) StandingAt(now int64) Standing {
 		return Fine
 	case b.Reader == "":
 		return Deserted
+	case b.NextAt == inbox.Suspended, b.AwaitsClosedSession():
+		return Closed
 	case b.Age < LateAge:
 		return Fine
 	case b.Running > 0 && b.Age < overdueAge:
 		return InProgress
-	case b.NextAt == inbox.Suspended:
-		return Fine
 	case b.obeysInterval(now) && b.Age < b.Subscription.Rules.Every+overdueAge:
 		return HeldBack
 	}
 	return Late
+}
+
+// SplitRecent divides the backlogs of closed sessions into a few recent ones and the others, each with the youngest
+// first. A session that is never resumed keeps its backlog forever, so only the recent ones deserve much room (SEE-1.17).
+func SplitRecent(closed []Backlog) (recent, others []Backlog) {
+	byAge := slices.SortedStableFunc(slices.Values(closed), func(a, b Backlog) int { return cmp.Compare(a.Age, b.Age) })
+	count := 0
+	for count < min(maxRecent, len(byAge)) && byAge[count].Age < staleAge {
+		count++
+	}
+	return byAge[:count], byAge[count:]
 }
 
 // obeysInterval reports whether the reader has been free to pull for less than LateAge.
