@@ -74,3 +74,29 @@ func TestRegularJobWithAFixedIDIsNeverDropped(t *testing.T) {
 		}
 	}
 }
+
+// A later message with the reminder's key overtakes it, after which it no longer shows whether it had a delay.
+// Rules: TIME-5.2
+func TestOnlyADelayFreesTheIDOfAReminderInItsLastMinute(t *testing.T) {
+	const due = 1000 + 7*daySeconds
+	for _, release := range []inbox.When{{At: due}, {In: 7 * daySeconds}} {
+		for _, laterKey := range []string{"another key", "k"} {
+			h := newHouse(t)
+			publish := func(m app.Message) app.Published {
+				m.Queue, m.Payload = "q", []byte("1")
+				done, err := h.Publish(h.Context(), m)
+				h.must(err)
+				return done
+			}
+			reminder := app.Message{Key: new("k"), Dedupe: "d", Release: release}
+			publish(reminder)
+			publish(app.Message{Key: &laterKey})
+
+			h.at(due - 30)
+			publish(app.Message{Dedupe: "another id, whose publish forgets old ones"})
+			if got, want := publish(reminder).Duplicate, release.At != 0; got != want {
+				t.Errorf("%+v, followed by %q: duplicate is %t, want %t", release, laterKey, got, want)
+			}
+		}
+	}
+}

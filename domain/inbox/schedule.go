@@ -15,6 +15,14 @@ type Scheduled struct {
 	ExpiresAt int64   // Unix seconds; 0 means never
 }
 
+// OvertakenMadeAt marks a scheduled message that was followed by another message with the same key (LIB-11.2). The SQL
+// schemas have no column for this, so the message is backdated instead: Delayed is set, and its creation time is set to
+// this Unix second. It is still delivered on schedule.
+const OvertakenMadeAt = 1
+
+// IsOvertaken reports whether the message is marked with [OvertakenMadeAt].
+func (s Scheduled) IsOvertaken() bool { return s.Delayed && s.MadeAt == OvertakenMadeAt }
+
 // DueBy defines which scheduled messages are due, as two bounds that a store can use in a query. A message is due if
 // its At has been reached. A Delayed message is also due if its MadeAt is too far in the future, which means that the
 // clock was wrong when it was published (TIME-3).

@@ -143,10 +143,22 @@ func testWaitingDedupe(t *testing.T, f Factory) {
 
 // Rules: TIME-5.2
 func testExtendedDedupe(t *testing.T, f Factory) {
-	const before, lastToKeep = noon + 1, noon + 1 + inbox.DedupeLead
-	kept := inbox.Dedupe{Queue: "q", ID: "waits", Scheduled: 1, At: noon}
+	const before, lastToKeep = noon + 1, noon + 1 + inbox.DedupeTTL
+	messages := []inbox.Scheduled{
+		{Dedupe: "waits", At: lastToKeep},
+		{Dedupe: "due", At: lastToKeep - 1},
+		{Dedupe: "delayed", At: lastToKeep + inbox.DedupeMargin, Delayed: true, MadeAt: noon},
+		{Dedupe: "delay ends", At: lastToKeep + inbox.DedupeMargin - 1, Delayed: true, MadeAt: noon},
+		{Dedupe: "overtaken", At: lastToKeep, Delayed: true, MadeAt: storage.OvertakenMadeAt},
+	}
+	kept := []inbox.Dedupe{
+		{Queue: "q", ID: "waits", Scheduled: 1, At: noon},
+		{Queue: "q", ID: "delayed", Scheduled: 3, At: noon},
+		{Queue: "q", ID: "overtaken", Scheduled: 5, At: noon},
+	}
 	forgotten := []inbox.Dedupe{
 		{Queue: "q", ID: "due", Scheduled: 2, At: noon},
+		{Queue: "q", ID: "delay ends", Scheduled: 4, At: noon},
 		{Queue: "q", ID: "cancelled", Scheduled: 9, At: noon},
 		{Queue: "q", ID: "not the message's", Scheduled: 1, At: noon},
 		{Queue: "r", ID: "waits", Scheduled: 1, At: noon},
@@ -154,18 +166,22 @@ func testExtendedDedupe(t *testing.T, f Factory) {
 	}
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) {
-		one(w.Schedule(inbox.Scheduled{Queue: "q", Payload: []byte("1"), Dedupe: "waits", At: lastToKeep}))
-		one(w.Schedule(inbox.Scheduled{Queue: "q", Payload: []byte("1"), Dedupe: "due", At: lastToKeep - 1}))
-		done(w.PutDedupe(append(forgotten, kept)...))
+		for _, message := range messages {
+			message.Queue, message.Payload = "q", []byte("1")
+			one(w.Schedule(message))
+		}
+		done(w.PutDedupe(append(forgotten, kept...)...))
 	})
 
-	for range len(forgotten) + 1 { // the record that stays must not use up the limit again
+	for range len(forgotten) + len(kept) { // a record that stays must not use up the limit again
 		s.update(func(w storage.Writer) { done(w.ForgetDedupes(before, 1)) })
 	}
 
-	kept.At = before
 	s.view(func(r storage.Reader) {
-		same(t, "the record of the waiting message", found(r.Dedupe("q", "waits")), &kept)
+		for _, record := range kept {
+			record.At = before
+			same(t, record.ID, found(r.Dedupe("q", record.ID)), &record)
+		}
 		for _, record := range forgotten {
 			same(t, record.ID+" in "+record.Queue, found(r.Dedupe(record.Queue, record.ID)), nil)
 		}

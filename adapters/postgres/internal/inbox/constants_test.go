@@ -27,7 +27,7 @@ func sharedConstants() map[string]any {
 		"schema.LockClass":              schema.LockClass,
 		"storage.OvertakenMadeAt":       int64(storage.OvertakenMadeAt),
 		"inbox.clockSlack":              inbox.DueAt(0).MadeAfter,
-		"inbox.DedupeLead":              inbox.DedupeLead,
+		"inbox.DedupeMargin":            inbox.DedupeMargin,
 		"inbox.DedupeTTL":               inbox.DedupeTTL,
 		"inbox.LatestPerKey":            inbox.LatestPerKey,
 		"inbox.mailboxPrefix":           strings.TrimSuffix(mailbox, "a"),

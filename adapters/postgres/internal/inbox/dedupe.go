@@ -31,7 +31,7 @@ WITH d AS (
   RETURNING queue, id, item, scheduled)
 INSERT INTO dedupe (queue, id, item, scheduled, at)
 SELECT d.*, extended.at FROM d, LATERAL (
-  SELECT s.at - $3::bigint AS at FROM scheduled AS s
+  SELECT s.at - $3::bigint - CASE WHEN s.delayed AND `+notOvertaken+` THEN $4::bigint ELSE 0 END AS at FROM scheduled AS s
   WHERE d.scheduled <> 0 AND s.number = d.scheduled AND (s.queue = d.queue AND s.dedupe = d.id) IS TRUE LIMIT 1) AS extended
-WHERE d.scheduled <> 0 AND extended.at >= $1`, before, limit, int64(inbox.DedupeLead))
+WHERE d.scheduled <> 0 AND extended.at >= $1`, before, limit, int64(inbox.DedupeTTL), int64(inbox.DedupeMargin))
 }

@@ -43,7 +43,7 @@ type Release struct {
 
 // Current returns the schema of this program.
 func Current() Release {
-	return Release{Numbers: Numbers{Version: 3, OldestClient: 3}, Files: files}
+	return Release{Numbers: Numbers{Version: 4, OldestClient: 3}, Files: files}
 }
 
 // Fit says how a stored schema relates to a program.

@@ -167,16 +167,21 @@ BEGIN
           _has_items := true;
         END IF;
 
-        -- A record is replaced once it is outdated. The subquery repeats inbox.Dedupe.ExtendedFor.
+        -- A record is replaced once it is outdated. The condition repeats inbox.Dedupe.HoldsFor.
         IF _dedupes[n] <> '' THEN
           INSERT INTO dedupe AS d (queue, id, item, scheduled, at) VALUES (_queue, _dedupes[n], _item, _number, _now)
           ON CONFLICT (queue, id) DO UPDATE SET item = _item, scheduled = _number, at = _now
-          WHERE abs(d.at - _now) >= 86400 /* inbox.DedupeTTL */ AND (
-            _now - (
-              SELECT s.at - 86460 /* inbox.DedupeLead */ FROM scheduled AS s
-              WHERE d.scheduled <> 0 AND s.number = d.scheduled AND (s.queue = d.queue AND s.dedupe = d.id) IS TRUE LIMIT 1
-            ) < 86400 /* inbox.DedupeTTL */
-          ) IS NOT TRUE;
+          WHERE COALESCE((
+            SELECT CASE
+              WHEN s.made = 1 /* storage.OvertakenMadeAt */ AND _made[n] <> 0 AND d.at <= s.at - 86400 /* inbox.DedupeTTL */
+                THEN _now >= s.at - 60 /* inbox.DedupeMargin */
+              WHEN abs(d.at - _now) < 86400 /* inbox.DedupeTTL */ THEN false
+              WHEN s.delayed AND s.made <> 1 /* storage.OvertakenMadeAt */ THEN _now >= s.at - 60 /* inbox.DedupeMargin */
+              ELSE _now >= s.at
+            END
+            FROM scheduled AS s
+            WHERE d.scheduled <> 0 AND s.number = d.scheduled AND (s.queue = d.queue AND s.dedupe = d.id) IS TRUE LIMIT 1
+          ), abs(d.at - _now) >= 86400 /* inbox.DedupeTTL */);
 
           IF NOT FOUND THEN
             IF _renews[n] THEN
@@ -259,7 +264,9 @@ BEGIN
       INSERT INTO dedupe (queue, id, item, scheduled, at)
       SELECT d.*, extended.at
       FROM d, LATERAL (
-        SELECT s.at - 86460 /* inbox.DedupeLead */ AS at FROM scheduled AS s
+        SELECT s.at - 86400 /* inbox.DedupeTTL */
+          - CASE WHEN s.delayed AND s.made <> 1 /* storage.OvertakenMadeAt */ THEN 60 /* inbox.DedupeMargin */ ELSE 0 END AS at
+        FROM scheduled AS s
         WHERE d.scheduled <> 0 AND s.number = d.scheduled AND (s.queue = d.queue AND s.dedupe = d.id) IS TRUE LIMIT 1
       ) AS extended
       WHERE d.scheduled <> 0 AND extended.at >= _now - 86400 /* inbox.DedupeTTL */;

@@ -1,0 +1,1 @@
+-- Schema 4 changes only the bodies of functions, which every migration replaces. Programs of schema 3 keep running.
