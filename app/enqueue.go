@@ -25,9 +25,8 @@ type enqueueCall struct {
 // is due. If messages are enqueued faster than they can be assigned ids, each call is delayed by up to 100 ms.
 //
 // Messages that one goroutine passes to Enqueue, Publish and PublishAll on this Inbox become items in call order. To
-// preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. A Publish
-// through a different Inbox, for example in another process, can overtake an enqueued message if more than 500 messages
-// or 16 MiB are waiting for ids, even if the two messages have the same key.
+// preserve that order, a Publish that follows an Enqueue to the same queue takes a few extra round trips. Messages with
+// a key also keep their order across processes: a later one never overtakes one whose call has returned (LIB-18.8).
 //
 // Enqueue falls back to an ordinary publish if the message has a dedupe id or a Release time, or is addressed to a
 // mailbox. It also falls back if the store is not PostgreSQL or is wrapped, if you set your own [Options.Clock], or if

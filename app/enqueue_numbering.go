@@ -36,7 +36,6 @@ type enqueuedQueues struct {
 // enqueuedQueue is one of those queues.
 type enqueuedQueue struct {
 	name string
-	slot chan struct{} // a semaphore that admits one goroutine that numbers messages
 
 	all      enqueuedPrefix // all messages so far
 	overdue  enqueuedPrefix // those that the next check numbers
@@ -73,7 +72,7 @@ func (in *Inbox) awaitID(queue string, end place) {
 	defer e.mu.Unlock()
 	q := e.byName[queue]
 	if q == nil {
-		q = &enqueuedQueue{name: queue, slot: make(chan struct{}, 1)}
+		q = &enqueuedQueue{name: queue}
 		e.byName[queue] = q
 	}
 	q.all.count++
@@ -201,11 +200,7 @@ func (in *Inbox) numberEnqueued(ctx context.Context, queue string) error {
 // reachGoal is [Inbox.releaseThrough], unless the goal has been reached meanwhile.
 func (in *Inbox) reachGoal(ctx context.Context, goal numberingGoal) error {
 	q := goal.queue
-	select {
-	case q.slot <- struct{}{}:
-		defer func() { <-q.slot }()
-	case <-ctx.Done(): // the store returns its error for that
-	}
+	defer in.numbering.enter(ctx, q.name)()
 
 	in.enqueued.mu.Lock()
 	isReached, all := goal.remaining() <= 0, q.all

@@ -26,7 +26,7 @@ func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, draft
 	call := &publishCall{drafts: slices.Clone(drafts)}
 	call.drafts[0].dedupe = inbox.BatchDedupe(dedupe, len(drafts))
 
-	err := in.insert(ctx, queue, MaxPayloadBytes, func(tx txn.Writer, now int64) (int, error) {
+	put := func(tx txn.Writer, now int64) (int, error) {
 		first, isRepeat, err := call.drafts[0].findDuplicate(tx, now)
 		if err != nil {
 			return 0, err
@@ -36,8 +36,8 @@ func (in *Internal) PublishOnce(ctx context.Context, queue, dedupe string, draft
 			return 0, nil
 		}
 		return storeCalls(tx, []*publishCall{call}, now)
-	})
-	if err != nil {
+	}
+	if err := in.insertAll(ctx, MaxPayloadBytes, insertion{queue: queue, put: put, followers: followersOf(drafts...)}); err != nil {
 		return nil, err
 	}
 	in.notifier.announce(queue)

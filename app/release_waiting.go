@@ -105,7 +105,7 @@ func (in *Inbox) numberWaiting(ctx context.Context, queue string) error {
 
 // lastWaiting returns the place of a queue's last message that awaits only its id, or the zero place if there is none.
 func lastWaiting(r txn.Reader, queue string, now int64) (last place, _ error) {
-	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(now)), HeadsOnly: true}
+	query := storage.ScheduleQuery{Queue: queue, DueBy: new(inbox.DueAt(now)), HeadsOnly: true, LastLocklessSuffices: true}
 	err := r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
 		if awaitsOnlyItsID(s, now) {
 			last = placeOf(s)

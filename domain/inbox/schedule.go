@@ -45,6 +45,16 @@ func (r DueBy) Has(s Scheduled) bool {
 // MaxRelease is the maximum number of due messages that one publish or pull turns into items, per queue (TIME-4).
 const MaxRelease = 500
 
+// FillsRelease reports whether due messages reach one of the limits of a release, so that more may be due. maxBytes is
+// the limit for their payloads. The PostgreSQL function tundish_publish duplicates this rule, so change both together.
+func FillsRelease(due []Scheduled, maxBytes int) bool {
+	bytes := 0
+	for _, s := range due {
+		bytes += len(s.Payload)
+	}
+	return len(due) >= MaxRelease || bytes >= maxBytes
+}
+
 // Released returns the item that the message becomes at now. Its creation time is now (TIME-2).
 func (s Scheduled) Released(now int64) Item {
 	return Item{Queue: s.Queue, Key: s.Key, Payload: s.Payload, CreatedAt: now, ExpiresAt: s.ExpiresAt}

@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -66,6 +67,25 @@ func TestWhenResolvesADurationOrATime(t *testing.T) {
 	for m, want := range map[When]int64{{}: 0, {In: 5}: 105, {At: 7}: 7} {
 		if got := m.From(100); got != want {
 			t.Errorf("%+v from 100 is %d, want %d", m, got, want)
+		}
+	}
+}
+
+// Rules: TIME-4.3, LIB-18.8
+func TestReleaseIsFullAtEitherLimit(t *testing.T) {
+	for _, c := range []struct {
+		messages, maxBytes int
+		want               bool
+	}{
+		{messages: 0, maxBytes: 1},
+		{messages: MaxRelease - 1, maxBytes: 1 << 20},
+		{messages: MaxRelease, maxBytes: 1 << 20, want: true},
+		{messages: 3, maxBytes: 7},
+		{messages: 3, maxBytes: 6, want: true},
+	} {
+		due := slices.Repeat([]Scheduled{{Payload: []byte("12")}}, c.messages)
+		if got := FillsRelease(due, c.maxBytes); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
 		}
 	}
 }

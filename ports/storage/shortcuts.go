@@ -15,7 +15,8 @@ import (
 // apply the queues' limits. The server applies it only if all of the following are true at Now:
 //   - the stored states match States, and no delay was started by an incorrect clock;
 //   - applying the limits would not park or drop any item, or remove a dead letter with a warning;
-//   - in each queue that receives due messages, the new items are not all duplicates.
+//   - in each queue that receives due messages, the new items are not all duplicates;
+//   - no new message with a key would overtake one that is due and was stored without the lock (LIB-18.8).
 type OptimisticPublish struct {
 	Now    int64
 	Queues []QueuePublish // at least one, and exactly one if there are no messages

@@ -25,6 +25,7 @@ func sharedConstants() map[string]any {
 		"oneshot.EnqueueSlots":          oneshot.EnqueueSlots,
 		"oneshot.MaxAnswerBytes":        oneshot.MaxAnswerBytes,
 		"schema.LockClass":              schema.LockClass,
+		"storage.FirstLocklessNumber":   int64(storage.FirstLocklessNumber),
 		"storage.OvertakenMadeAt":       int64(storage.OvertakenMadeAt),
 		"inbox.clockSlack":              inbox.DueAt(0).MadeAfter,
 		"inbox.DedupeMargin":            inbox.DedupeMargin,

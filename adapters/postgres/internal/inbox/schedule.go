@@ -20,6 +20,10 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 		return nil
 	}
 
+	if query.LastLocklessSuffices {
+		query.Limit = 1
+	}
+
 	var last *inbox.Scheduled
 	for left := query.Limit; ; {
 		size := largePageRows
@@ -59,7 +63,12 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	}
 	c := r.scheduleConditions(query, last, at)
 	c.add(at + " IS NOT NULL") // the condition of that index
-	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number", payload, c, at) +
+	order := at + ", number"
+	if query.LastLocklessSuffices {
+		c.add("number >= $%d", int64(storage.FirstLocklessNumber))
+		order = at + " DESC, number DESC"
+	}
+	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s", payload, c, order) +
 		hiddenLimit(strconv.Itoa(size))
 
 	if query.HeadsOnly {

@@ -35,7 +35,7 @@ func TestFitOfAStoredSchema(t *testing.T) {
 func TestFunctionsChangeOnlyWithTheNumber(t *testing.T) {
 	hashes := map[int64]string{
 		3: "1ecc2b302f05acd5",
-		4: "a02e222fff5aa8dd",
+		4: "104612aa3f6836c5",
 	}
 
 	release := Current()

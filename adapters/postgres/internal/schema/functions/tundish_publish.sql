@@ -102,8 +102,10 @@ BEGIN
     _before_all bigint := _last_item; -- the last id before the request's new items
     _before bigint;     -- the last id before the queue's new items
     _due bigint[];      -- the scheduled messages to release
+    _is_full boolean;   -- they reach a limit, so more may be due
     _chosen int[];      -- the indexes of the messages that become items
     _has_items boolean; -- some message has no delay, though it may be a duplicate
+    _server_now bigint; -- in Unix seconds
     _item bigint;
     _number bigint;
     _new_dedupes bigint := 0;
@@ -117,16 +119,27 @@ BEGIN
       -- mark the messages that they overtake.
       _due := '{}';
       IF _earliest_due <= _now THEN
-        _due := ARRAY(
-          SELECT number
+        SELECT COALESCE(array_agg(number), '{}'), count(*) = 500 /* inbox.MaxRelease */ OR sum(bytes) >= _release_bytes[q]
+        INTO _due, _is_full
+        FROM (
+          SELECT number, bytes, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) - bytes AS earlier_bytes
           FROM (
-            SELECT number, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) - bytes AS earlier_bytes
-            FROM (
-              SELECT number, octet_length(payload) AS bytes FROM scheduled WHERE queue = _queue AND at + 0 <= _now
-              ORDER BY at + 0, number LIMIT 500 /* inbox.MaxRelease */
-            ) AS due
+            SELECT number, octet_length(payload) AS bytes FROM scheduled WHERE queue = _queue AND at + 0 <= _now
+            ORDER BY at + 0, number LIMIT 500 /* inbox.MaxRelease */
           ) AS due
-          WHERE earlier_bytes < GREATEST(_release_bytes[q], 1));
+        ) AS due
+        WHERE earlier_bytes < GREATEST(_release_bytes[q], 1);
+
+        -- Refuse if a message with a key would overtake a backlog (LIB-18.8), as Inbox.blockFollowers does.
+        IF _is_full AND cardinality(array_remove(_keys[_first:_ends[q]], NULL)) > 0 THEN
+          IF (
+            SELECT number FROM scheduled
+            WHERE queue = _queue AND at + 0 <= _now AND number >= 8725724278030336 /* storage.FirstLocklessNumber */
+            ORDER BY at + 0 DESC, number DESC LIMIT 1
+          ) <> ALL(_due) THEN
+            RAISE SQLSTATE 'TU001';
+          END IF;
+        END IF;
 
         IF _due <> '{}' THEN
           IF _release_bytes[q] = 0 THEN
@@ -193,8 +206,21 @@ BEGIN
           _new_dedupes := _new_dedupes + 1;
         END IF;
 
-        -- The message overtakes the scheduled ones with its key.
+        -- The message overtakes the scheduled ones with its key. But _now is the caller's estimate, which can lag. So
+        -- refuse if one of those awaits only its id by the server's clock (LIB-18.8).
         IF _keys[n] IS NOT NULL AND (_earliest_due IS NOT NULL OR _number <> 0) THEN
+          _server_now := floor(date_part('epoch', clock_timestamp()));
+          IF _server_now > _now THEN
+            IF (
+              SELECT number FROM scheduled
+              WHERE queue = _queue AND key = _keys[n] AND number >= 8725724278030336 /* storage.FirstLocklessNumber */
+                AND (at > _now AND at <= _server_now) IS TRUE
+              ORDER BY (made <> 1) DESC, number DESC LIMIT 1
+            ) IS NOT NULL THEN
+              RAISE SQLSTATE 'TU001';
+            END IF;
+          END IF;
+
           UPDATE scheduled SET delayed = true, made = 1 /* storage.OvertakenMadeAt */
           WHERE queue = _queue AND key = _keys[n] AND (made <> 1) = true AND (number <> ALL(_due)) IS TRUE;
         END IF;
