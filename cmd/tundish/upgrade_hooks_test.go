@@ -216,7 +216,7 @@ func TestWaiterOutlastsASchemaThatIsNotPrepared(t *testing.T) {
 		paths, _ := filepath.Glob(filepath.Join(dir, records.Root, "*", "events")) // the pattern is valid
 		return slices.ContainsFunc(paths, func(path string) bool {
 			history, _ := os.ReadFile(path)
-			return bytes.Contains(history, []byte("this tundish needs 3"))
+			return bytes.Contains(history, []byte("this tundish needs 4"))
 		})
 	}
 	if !holdsWithinAMinute(isRestored) || !holdsWithinAMinute(hasMetOldSchema) {
