@@ -105,9 +105,14 @@ func (e Entry) EndTime(now time.Time) time.Time {
 }
 
 // Expired reports whether a dedupe record's id may be reused. This is the case once its entry is gone and at least
-// DedupeTTL has passed since the entry was accepted (OUT-1).
+// DedupeTTL has passed since the entry was delivered or dismissed (OUT-1.6). A record without EndedAt counts from its
+// acceptance.
 func (c Config) Expired(d Dedupe, now time.Time) bool {
-	return d.Final != "" && !now.Before(d.AcceptedAt.Add(c.DedupeTTL))
+	keptSince := d.EndedAt
+	if keptSince.Before(d.AcceptedAt) {
+		keptSince = d.AcceptedAt
+	}
+	return d.Final != "" && !now.Before(keptSince.Add(c.DedupeTTL))
 }
 
 // Hold records that a workspace is parked. While it exists, nothing is sent to the workspace, and

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
 
 func acceptance(changes ...func(*Acceptance)) Acceptance {
@@ -208,4 +209,18 @@ func TestAnEntryNeverEndsBeforeItWasAccepted(t *testing.T) {
 	if later := at().Add(hour); !e.EndTime(later).Equal(later) || !e.EndTime(at().Add(-hour)).Equal(at()) {
 		t.Errorf("it ends at %v an hour later, and at %v an hour earlier", e.EndTime(later), e.EndTime(at().Add(-hour)))
 	}
+}
+
+// Rules: OUT-1.6
+func TestAnIDCountsFromTheEndOfItsPrompt(t *testing.T) {
+	const day = 24 * time.Hour
+	record := Dedupe{Final: StatusDelivered, AcceptedAt: at().Add(-3 * day), EndedAt: at().Add(-day)}
+
+	check := table.Of(t, record, func(d Dedupe) bool { return DefaultConfig().Expired(d, at()) })
+	check("it was delivered a day ago", true, nil)
+	check("it was delivered a moment later", false, func(d *Dedupe) { d.EndedAt = d.EndedAt.Add(time.Millisecond) })
+	check("it was just dismissed", false, func(d *Dedupe) { d.Final, d.EndedAt = StatusDismissed, at() })
+	check("it still waits", false, func(d *Dedupe) { d.Final, d.EndedAt = "", time.Time{} })
+	check("an old record has no end", true, func(d *Dedupe) { d.EndedAt = time.Time{} })
+	check("a recent record has no end", false, func(d *Dedupe) { d.AcceptedAt, d.EndedAt = at().Add(-hour), time.Time{} })
 }
