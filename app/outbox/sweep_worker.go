@@ -72,9 +72,9 @@ func (w *worker) sweepUntilStalled(ctx context.Context, workspace string) {
 		return done, err
 	}
 
-	_, err := w.s.sweep(ctx, workspace, begin, sweepOne)
+	_, err := w.s.sweep(ctx, entriesInError(workspace, begin), sweepOne)
 	if err == nil && begin > 0 {
-		_, err = w.s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
+		_, err = w.s.sweep(ctx, entriesInError(workspace, 0), func(e Entry) (Sweep, error) {
 			if e.Seq > begin {
 				return Sweep{}, errSweepComplete
 			}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -56,10 +57,12 @@ func (p Policy) ChooseCheck(entries []Entry, order Order, now time.Time) (Entry,
 		}
 	}
 
-	switch {
-	case chosen < 0:
+	if chosen < 0 {
 		return Entry{}, Rest
-	case p.Idempotent && (chosen == 0 || !order.IsStrict()):
+	}
+
+	mustWait := slices.ContainsFunc(entries[:chosen], func(earlier Entry) bool { return !order.letsOvertake(earlier) })
+	if p.Idempotent && !mustWait {
 		return entries[chosen], StartSend
 	}
 	return entries[chosen], Verify

@@ -8,8 +8,9 @@ import (
 // Order determines which entry of a lane is sent next.
 type Order string
 
-// The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake one that is waiting
-// or in error. OrderStrict sends only the first entry of the lane (OUT-2).
+// The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake one that has failed,
+// is in doubt or is in error. They still wait for one whose receiver was unavailable; see [Entry.HoldsBack].
+// OrderStrict sends only the first entry of the lane (OUT-2).
 //
 // OrderTurns is like OrderStrict, but an entry also waits until its session's agent has finished its turn. Only the
 // opencode deliverer can detect this (OUT-23).
@@ -21,6 +22,9 @@ const (
 
 // IsStrict reports whether the order makes all entries of a lane wait for the first one.
 func (o Order) IsStrict() bool { return o == OrderStrict || o == OrderTurns }
+
+// letsOvertake reports whether later entries of a lane may be sent before e.
+func (o Order) letsOvertake(e Entry) bool { return !o.IsStrict() && !e.HoldsBack() }
 
 // Action is what a worker does next in a lane.
 type Action uint8
@@ -56,7 +60,7 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 		if p.BlockerOf(e, entries) == "" {
 			return e, action
 		}
-		if order.IsStrict() {
+		if !order.letsOvertake(e) {
 			return Entry{}, Rest
 		}
 
@@ -79,7 +83,7 @@ func (p Policy) firstDue(entries []Entry, order Order, now time.Time) (Entry, Ac
 			}
 			return e, StartSend
 		}
-		if order.IsStrict() {
+		if !order.letsOvertake(e) {
 			break
 		}
 	}

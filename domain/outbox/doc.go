@@ -15,6 +15,7 @@
 // The other files contain the supporting rules:
 //
 //   - choose.go picks a lane's next entry.
+//   - outage.go keeps a lane in order while its receiver is unavailable.
 //   - check.go schedules checks for prompts in error.
 //   - same_text.go distinguishes prompts with identical text.
 //   - turns.go makes a prompt wait for the end of an agent's turn.

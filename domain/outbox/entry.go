@@ -92,8 +92,8 @@ type Entry struct {
 	InFlightFor       time.Duration `json:"inFlightFor,omitempty"`
 	// StaleLease indicates that the lane's lease has expired and no worker has taken over.
 	StaleLease bool `json:"staleLease,omitempty"`
-	// BlockedBy is the id of the entry that this one is waiting for: the lane's first entry in strict order, or an
-	// identical prompt that must be verified first.
+	// BlockedBy is the id of the entry that this one is waiting for: the lane's first entry in strict order, an
+	// earlier entry whose receiver was unavailable, or an identical prompt that must be verified first.
 	BlockedBy       string `json:"blockedBy,omitempty"`
 	WorkspaceParked bool   `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
 

@@ -23,6 +23,7 @@ type (
 	Settled struct {
 		Token     string // token of the send's lease
 		AttemptNo int    // number of the send
+		Try       Try    // what [Policy.NextTry] returned before the send
 		Outcome   Outcome
 		Err       string        // the deliverer's error
 		After     time.Duration // delay requested by the receiver
@@ -57,6 +58,9 @@ type (
 	// Reached asks for an entry in error to be verified again. A sweep produces it when its caller reports that the
 	// receiver is reachable.
 	Reached struct{}
+	// Hurried ends the backoff of an entry whose receiver was unavailable. A sweep produces it when its caller reports
+	// that the receiver is back.
+	Hurried struct{}
 	// Parked reports that a person has parked the entry's workspace.
 	Parked struct{ Reason string }
 	// Unparked reports that a person has unparked the entry's workspace.
@@ -71,6 +75,7 @@ func (Verified) event()   {}
 func (Retried) event()    {}
 func (Swept) event()      {}
 func (Reached) event()    {}
+func (Hurried) event()    {}
 func (Parked) event()     {}
 func (Unparked) event()   {}
 

@@ -47,6 +47,8 @@ func (p Policy) inferErrorReason(e Entry) string {
 	switch {
 	case e.Unknown:
 		return ReasonUnverifiable
+	case e.foundReceiverUnavailable():
+		return ReasonUnreachable
 	case e.Attempts > 0 && !reachedLimit:
 		return ReasonRefused // a sweep must not resume it
 	}

@@ -48,6 +48,8 @@ func (p Policy) apply(e Entry, event Event, now time.Time) (Entry, Effect, error
 		return p.onSwept(e, ev.Ledger)
 	case Reached:
 		return p.onReceiverReachable(e)
+	case Hurried:
+		return p.onHurried(e, now)
 	case Parked:
 		return onParked(e, ev.Reason)
 	case Unparked:
@@ -129,7 +131,7 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 		setStage(&e, StatusVerifying, now.Add(p.Config.VerifyDelay))
 		return e, Store, nil
 	case TransientOutcome:
-		return p.countTransientFailure(before, e, minPause, ev.Ledger, now)
+		return p.countTransientFailure(before, e, ev.Try, minPause, ev.Ledger, now)
 	}
 	return p.countFailure(before, e, ev.Outcome == PointlessOutcome, minPause, ev.Ledger, now)
 }
@@ -138,10 +140,13 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 // If the receiver was still deciding about this attempt earlier, it may have admitted the entry
 // since. The entry then stays in StatusDelivering, so that the same attempt is repeated. For before
 // and e, see giveUp.
-func (p Policy) countTransientFailure(before, e Entry, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+func (p Policy) countTransientFailure(before, e Entry, try Try, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	attemptOpen := !e.PriorSince.IsZero()
-	e.TransientFails++
-	if e.TransientFails >= p.Config.MaxTransientFailures {
+	if try != EarlyTry {
+		e.TransientFails++
+	}
+	hasUsedAllTries := try == RegularTry && e.TransientFails >= p.Config.MaxTransientFailures
+	if hasUsedAllTries || try == LastTry {
 		e.Unknown = attemptOpen
 		setErrorReason(&e, ReasonUnreachable)
 		return p.giveUp(before, e, ledger, now)

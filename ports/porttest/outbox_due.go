@@ -12,6 +12,7 @@ import (
 func dueTopics() []outboxTopic {
 	return []outboxTopic{
 		{"only lanes with work are due", testDueLanes},
+		{"a lane that is held back is not due", testHeldBackLanes},
 		{"due lanes wait their turn", testDueFair},
 		{"due lanes are ordered by their wait", testDueOrder},
 		{"the order of acceptance breaks ties of due lanes", testDueTies},
@@ -100,6 +101,59 @@ func testDueLanes(t *testing.T, f OutboxFactory) {
 				return
 			}
 			same(t, lane.session, got, &storage.DueLane{Lane: l, Since: moment(lane.since)})
+		})
+	}
+}
+
+// testHeldBackLanes has lanes in which a due entry follows one that may hold it back.
+// Rules: OUT-2.4
+func testHeldBackLanes(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	for _, c := range []struct {
+		session string
+		before  string              // the status of an entry that precedes both, if any
+		change  func(*outbox.Entry) // of the entry whose receiver was unavailable
+		isDue   bool
+	}{
+		{session: "in an outage"},
+		{session: "as late as can be", change: func(e *outbox.Entry) { e.NextAttemptAt = moment(3_600_000) }},
+		{session: "failed before", change: func(e *outbox.Entry) { e.Attempts, e.FailedNo, e.AttemptNo = 1, 1, 2 }},
+		{session: "from an early release", change: func(e *outbox.Entry) { e.FailedNo = 1 }},
+		{session: "behind a given-up entry", before: outbox.StatusError},
+		{session: "behind a due entry", before: outbox.StatusPending, isDue: true},
+		{session: "behind a due verification", before: outbox.StatusVerifying, isDue: true},
+		{session: "due again", change: func(e *outbox.Entry) { e.NextAttemptAt = moment(0) }, isDue: true},
+		{session: "too late", change: func(e *outbox.Entry) { e.NextAttemptAt = moment(3_600_001) }, isDue: true},
+		{session: "failed since", change: func(e *outbox.Entry) { e.Attempts, e.FailedNo = 1, 1 }, isDue: true},
+		{session: "no outage", change: func(e *outbox.Entry) { e.TransientFails = 0 }, isDue: true},
+		{session: "in doubt", change: func(e *outbox.Entry) { e.Unknown = true }, isDue: true},
+		{session: "perhaps admitted", change: func(e *outbox.Entry) { e.Status = outbox.StatusDelivering }, isDue: true},
+		{session: "given up", change: func(e *outbox.Entry) { e.Status = outbox.StatusError }, isDue: true},
+	} {
+		lane := outbox.Lane{Workspace: "w", Session: c.session}
+		if c.before != "" {
+			p.insert(ripe(lane, c.session+" before", c.before, moment(-1)))
+		}
+		holder := ripe(lane, c.session+" holder", outbox.StatusPending, moment(1))
+		holder.Attempts, holder.FailedNo, holder.AttemptNo, holder.TransientFails = 0, 0, 1, 1
+		if c.change != nil {
+			c.change(&holder)
+		}
+		p.insert(holder)
+		p.insert(ripe(lane, c.session+" later", outbox.StatusPending, moment(-5000)))
+
+		var want []storage.DueLane
+		if c.isDue {
+			want = []storage.DueLane{{Lane: lane, Since: moment(-5000)}}
+		}
+		p.view(func(r storage.OutboxReader) {
+			var got []storage.DueLane
+			for _, d := range due(r) {
+				if d.Lane == lane {
+					got = append(got, d)
+				}
+			}
+			same(t, c.session, got, want)
 		})
 	}
 }

@@ -146,5 +146,8 @@ func GroupTitle(g prompts.Group) string {
 	if g.Behind > 0 {
 		count += fmt.Sprintf(", and %d more that may be held up", g.Behind) // only the worker may know the route's order
 	}
+	if g.HeldBack.Prompts > 0 {
+		count += fmt.Sprintf(", and %d more held back", g.HeldBack.Prompts)
+	}
 	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State.Word(), count)
 }

@@ -48,6 +48,8 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 			timeIsDue := !e.NextAttemptAt.After(now) || e.NextAttemptAt.After(beyond)
 			if e.Interrupted() || e.Waits() && timeIsDue {
 				due = append(due, dueLane{storage.DueLane{Lane: lane, Since: waitingSince(e)}, e.Seq})
+			} else if e.HoldsBack() && len(due) == 0 {
+				break
 			}
 		}
 		if len(due) > 0 {

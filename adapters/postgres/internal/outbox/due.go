@@ -76,6 +76,21 @@ func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yiel
 	}
 }
 
+// isHeldBack is true for an entry e whose lane is held back. The subquery stops at the first earlier entry that is due
+// or holds back the lane, which is usually the lane's first. holdsBack is the twin of [outbox.Entry.HoldsBack].
+//
+// BETWEEN keeps the session in the sort order, which only the lane's index provides. With an equality, statistics from
+// a time with few sessions could make the server walk through all lanes by the primary key.
+const (
+	isHeldBack = `coalesce((SELECT NOT ` + isDue + ` FROM outbox_entry AS f
+  WHERE f.workspace = e.workspace AND f.session BETWEEN e.session AND e.session AND f.seq < e.seq
+    AND ` + needsWorker + ` AND (` + isDue + ` OR ` + holdsBack + `)
+  ORDER BY f.session, f.seq LIMIT 1), false)`
+	needsWorker = "(status IN ('delivering', 'verifying') OR status = 'pending' AND send_token = '')"
+	isDue       = "(send_token <> '' OR next_attempt_ms <= $1 OR next_attempt_ms > $2)"
+	holdsBack   = "(status = 'pending' AND transient_fails > 0 AND (failed_no < attempt_no OR attempts = 0) AND NOT unknown)"
+)
+
 // dueSQL returns the query for a page of dueRow. It reads three ranges of since_ms: up to now ($1), up to
 // beyond ($2), and the rest. The second holds all entries that wait for a retry. Of that range only those are
 // due that were accepted before the clock went back, and the index outbox_entry_ready finds them (OUT-3.5).
@@ -83,16 +98,18 @@ func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yiel
 // OFFSET 0 keeps each subquery a lookup in an index, so that a range is read only until the page is full.
 func (r reader) dueSQL() string {
 	const isBehind = "EXISTS (SELECT FROM outbox_entry AS f WHERE f.workspace = e.workspace AND f.session = e.session AND f.seq < e.seq OFFSET 0)"
-	behind, due := "false", `(send_token <> '' OR next_attempt_ms <= $1 OR next_attempt_ms > $2) AND workspace <> ALL ($4::text[])
+	behind, due := "false", isDue+` AND workspace <> ALL ($4::text[])
   AND NOT EXISTS (SELECT FROM outbox_lease AS l WHERE l.workspace = e.workspace AND l.session = e.session OFFSET 0)`
+	mustWait := isHeldBack
 	if r.scan != nil {
 		due += " AND NOT EXISTS (SELECT FROM outbox_hold AS h WHERE h.workspace = e.workspace OFFSET 0)"
 		if r.scan.AllStrict {
-			due += " AND NOT " + isBehind
+			mustWait = isBehind
 		} else if r.scan.IsStrict != nil {
 			behind = isBehind
 		}
 	}
+	due += " AND NOT " + mustWait
 
 	inRange := func(column, bounds string) string {
 		return fmt.Sprintf("(SELECT since_ms, seq, workspace, session, status, parked_from, %s, %s FROM outbox_entry AS e\nWHERE %s AND %s ORDER BY %s, seq LIMIT $3)",

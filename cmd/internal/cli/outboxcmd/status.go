@@ -1,6 +1,7 @@
 package outboxcmd
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,8 +27,9 @@ unless you pass --all.
 
 When piped, or with --json, print a summary instead. It covers prompt counts by
 status, the oldest prompt, sweep totals, when a worker last polled, failed
-OnDelivered calls in a Go service, paused workspaces, and sessions with an
-active worker.
+OnDelivered calls in a Go service, paused workspaces, sessions with an active
+worker, and sessions that are held back by a prompt whose receiver was
+unavailable.
 
 For details about a single prompt, run "tundish outbox show ID".`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
@@ -38,24 +40,40 @@ For details about a single prompt, run "tundish outbox show ID".`,
 				if env.Tabular() || all && !env.JSON {
 					return printStatusScreen(cmd.Context(), env, box, all)
 				}
-				status, err := box.Status(cmd.Context())
-				switch {
-				case err != nil:
-					return err
-				case env.JSON:
-					line := domain.JSON(newStatusJSON(status))
-					return env.PrintRaw([]byte(domain.Escape(line)))
-				}
-				for _, line := range statusLines(status) {
-					env.Print("%s\n", strings.Join(line, "\t"))
-				}
-				return nil
+				return printSummary(cmd.Context(), env, box)
 			})
 		},
 	})
 	cmd.Flags().BoolVar(&all, "all", false, "describe every problem in readable form, even when piped")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print the result as JSON")
 	return cmd
+}
+
+// printSummary prints the status for a script.
+func printSummary(ctx context.Context, env *cli.Env, box openedOutbox) error {
+	status, err := box.Status(ctx)
+	if err != nil {
+		return err
+	}
+	heldSessions, err := readHeldSessions(ctx, box.view)
+	if err != nil {
+		return err
+	}
+
+	if env.JSON {
+		out := newStatusJSON(status)
+		out.HeldBack = heldSessions
+		return env.PrintRaw([]byte(domain.Escape(domain.JSON(out))))
+	}
+
+	lines := statusLines(status)
+	for _, session := range heldSessions {
+		lines = append(lines, session.fields())
+	}
+	for _, line := range lines {
+		env.Print("%s\n", strings.Join(line, "\t"))
+	}
+	return nil
 }
 
 // statusJSON is the output of outbox status --json. Unlike outbox.Status, it formats times as
@@ -70,6 +88,7 @@ type statusJSON struct {
 	LastLoopAt string           `json:"lastLoopAt,omitempty"`
 
 	FailedHooks failedHooksJSON `json:"failedHooks,omitzero"`
+	HeldBack    []heldSession   `json:"heldBack,omitempty"`
 }
 
 type failedHooksJSON struct {

@@ -15,11 +15,15 @@ import (
 func sweep(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep WORKSPACE",
-		Short: "Recheck prompts that the worker gave up on",
-		Long: `Recheck the prompts that the worker gave up on, for example after a receiver
-comes back online. If the route has a ledger, which looks up sends in the
-receiver's records, the command queries it. A running worker then verifies the
-prompts that may have arrived. To resend prompts that definitely failed, run
+		Short: "Resume delivery after a receiver comes back online",
+		Long: `Tell the outbox that a workspace's receiver is back online. Prompts that are
+waiting for a retry because the receiver was unavailable become due immediately.
+If it's still unavailable, that early try doesn't count against their limit.
+
+The command also rechecks the prompts that the worker gave up on. If the route
+has a ledger, which looks up sends in the receiver's records, the command
+queries it. A running worker then verifies the prompts that may have arrived.
+To resend prompts that definitely failed, run
 "tundish outbox retry --all WORKSPACE".
 
 A sweep can resend a prompt of any age, so dismiss outdated prompts first. A

@@ -216,8 +216,11 @@ func (s *Survey) hasRecentDelivery(workspace string) bool {
 func (s *Survey) blockerOf(e outbox.Entry) string {
 	lane := s.sessions[e.Lane()]
 	isStrict := lane.awaitsTurn || s.RouteOf(e.WorkspaceID).IsStrict
-	if isStrict && lane.firstID != e.ID {
+	switch {
+	case isStrict && lane.firstID != e.ID:
 		return lane.firstID
+	case lane.holder != nil && lane.holder.seq < e.Seq:
+		return lane.holder.id
 	}
 	return e.BlockedBy
 }

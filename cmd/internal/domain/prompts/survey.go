@@ -52,6 +52,7 @@ type session struct {
 	wasTried       bool     // a worker has sent its first prompt
 	awaitsTurn     bool     // its first prompt waits for a turn to end
 	givenUp        *givenUp // nil unless the worker has given up on its first prompt
+	holder         *holder  // nil unless an outage holds back the session
 }
 
 type groupKey struct {
@@ -65,6 +66,7 @@ type Group struct {
 	Example   outbox.Entry // one of the most urgent (see addToGroup); only its lane is set if the group is not about one prompt
 	Count     int64        // prompts; for SessionFull, sessions
 	Behind    int64        // the further prompts that wait behind these, if the worker has given up on these
+	HeldBack  HeldBack     // the further prompts that wait behind these, because their receiver was unavailable
 	OldestAt  time.Time    // when the first of the prompts was accepted
 	DueSince  time.Time    // of Example
 
@@ -147,6 +149,7 @@ func (s *Survey) Add(e outbox.Entry) {
 	case lane.givenUp != nil && state.canWaitBehind() && s.waitBehind(e).givenUp != nil:
 		s.groups[groupKey{e.WorkspaceID, lane.givenUp.state}].Behind++
 	}
+	s.noteOutage(e, state)
 	if lane.prompts == s.Config.Cap {
 		s.addToGroup(outbox.Entry{WorkspaceID: e.WorkspaceID, SessionID: e.SessionID}, SessionFull, Notable)
 	}
@@ -208,7 +211,7 @@ func (s *Survey) Groups() []Group {
 			if group.State == Failed && group.Count > 1 {
 				group.Steps = manyFailuresSteps(group.Example.WorkspaceID)
 			}
-			group.Steps = slices.Concat(lookupSteps(group), s.oldFailureSteps(group), group.Steps)
+			group.Steps = slices.Concat(lookupSteps(group), s.oldFailureSteps(group), heldBackSteps(group), group.Steps)
 		case isCapUnknown:
 			continue
 		default:
