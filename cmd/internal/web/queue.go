@@ -22,12 +22,13 @@ type queueData struct {
 	Dead          string // the subscription whose dead letters the page lists; empty for all items
 	Items         []app.ItemView
 	Subscriptions []service.SubscriptionInfo
-	Scheduled     []scheduledRow            // the soonest first
-	Jobs          map[int64][]jobs.Delivery // by item
-	Older         int64                     // where the next page begins; 0 for none
-	OlderMail     int64                     // like Older, for the messages that a search has found
-	Seen          int                       // how many items the search has examined
-	SearchedAll   bool                      // the search has examined all items
+	Scheduled     []scheduledRow          // the soonest first
+	Jobs          map[int][]jobs.Delivery // by index in Items, since due messages have no ids
+	OmitsDue      bool                    // the page has no room for some due messages
+	Older         int64                   // where the next page begins; 0 for none
+	OlderMail     int64                   // like Older, for the messages that a search has found
+	Seen          int                     // how many items the search has examined
+	SearchedAll   bool                    // the search has examined all items
 	Before        int64
 	Names         []string // agents whose names a search found
 	Queues        []string
@@ -85,18 +86,18 @@ func (s *server) addItems(ctx context.Context, data *queueData, state *snapshot,
 		return err
 	}
 
-	data.Items, data.Seen = found.Items, found.Seen
-	data.Older, data.SearchedAll = found.Older, found.Older == 0
+	data.Items, data.Seen, data.OmitsDue = found.Items, found.Seen, found.OmitsDue
+	data.Older, data.SearchedAll = found.Older, found.Older == 0 && !found.OmitsDue
 
-	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]jobs.Delivery{}
+	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int][]jobs.Delivery{}
 	jobs, err := service.JobRows(ctx, s.Inbox, data.Items, "")
 	if err != nil {
 		return err
 	}
 
-	for _, job := range jobs {
+	for i, job := range jobs {
 		if len(job.Deliveries) > 0 {
-			data.Jobs[job.ID] = job.Deliveries
+			data.Jobs[i] = job.Deliveries
 		}
 	}
 	return nil
@@ -107,7 +108,7 @@ func (s *server) readItems(ctx context.Context, d *queueData, find string) (app.
 	if d.Dead != "" {
 		return s.readDeadLetters(ctx, d)
 	}
-	page, err := s.Inbox.Browse(ctx, app.Browse{Queue: d.Name, Before: d.Before, Find: find, Limit: maxRows})
+	page, err := s.Inbox.Browse(ctx, app.Browse{Queue: d.Name, Before: d.Before, Find: find, Limit: maxRows, WithDue: true})
 	if err != nil {
 		return app.Page{}, err
 	}

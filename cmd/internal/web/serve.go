@@ -121,7 +121,7 @@ func (s *server) handler() http.Handler {
 		public.HandleFunc("GET /"+script+".js", s.serveAsset("text/javascript; charset=utf-8"))
 	}
 	public.HandleFunc("GET /icon.svg", s.serveAsset("image/svg+xml"))
-	public.Handle("GET /metrics", metrics{s.token, s.Inbox, s.Outbox, s.Now})
+	public.Handle("GET /metrics", metrics{token: s.token, inbox: s.Inbox, sessions: s.Sessions, outbox: s.Outbox, now: s.Now})
 	public.Handle("/", s.authenticated(private))
 	return loopback.OnlyThisMachine(withSecurityHeaders(http.NewCrossOriginProtection().Handler(public)))
 }
