@@ -59,9 +59,9 @@ func countItems(r txn.Reader, due map[string]storage.DueTotal) ([]inbox.QueueCou
 // nextNotDue returns the time of a queue's first scheduled message that is not due, or 0 if there is none.
 func nextNotDue(r txn.Reader, queue string, now int64) (at int64, _ error) {
 	dueBy := inbox.DueAt(now)
-	query := storage.ScheduleQuery{Queue: queue, HeadsOnly: true}
+	query := storage.ScheduleQuery{Queue: queue, After: dueBy.AtMost, HeadsOnly: true}
 	err := r.Scheduled(query, func(message inbox.Scheduled) (bool, error) {
-		if dueBy.Has(message) {
+		if dueBy.Has(message) { // it was published while the clock was ahead
 			return true, nil
 		}
 		at = message.At
@@ -93,7 +93,7 @@ type dueScan struct {
 // visit calls yield for the selected messages, as items, until it returns false. The yield function must not use the reader.
 func (scan dueScan) visit(r txn.Reader, now int64, yield func(inbox.Item) (more bool)) error {
 	yieldItem := func(message inbox.Scheduled) (bool, error) { return yield(dueItem(message, now)), nil }
-	isSingleQuery := scan.key == nil && !scan.descending && (scan.headsOnly || txn.IsRemote(r))
+	isSingleQuery := scan.key == nil && (scan.headsOnly || txn.IsRemote(r))
 	if isSingleQuery {
 		return r.Scheduled(scan.query(now), yieldItem)
 	}
@@ -117,7 +117,7 @@ func (scan dueScan) visit(r txn.Reader, now int64, yield func(inbox.Item) (more 
 
 func (scan dueScan) query(now int64) storage.ScheduleQuery {
 	return storage.ScheduleQuery{
-		Queue: scan.queue, DueBy: new(inbox.DueAt(now)), Limit: scan.limit, HeadsOnly: scan.headsOnly,
+		Queue: scan.queue, DueBy: new(inbox.DueAt(now)), Limit: scan.limit, Descending: scan.descending, HeadsOnly: scan.headsOnly,
 	}
 }
 
@@ -127,16 +127,12 @@ func (scan dueScan) numbers(r txn.Reader, now int64) (numbers []int64, _ error) 
 		return scan.numbersWithKey(r, now)
 	}
 
-	query := scan.query(now)
-	query.HeadsOnly = true
-	if scan.descending { // a store begins with the first message
-		query.Limit = 0
-	}
-	err := r.Scheduled(query, func(message inbox.Scheduled) (bool, error) {
+	scan.headsOnly = true
+	err := r.Scheduled(scan.query(now), func(message inbox.Scheduled) (bool, error) {
 		numbers = append(numbers, message.Number)
 		return true, nil
 	})
-	return scan.cut(numbers), err
+	return numbers, err
 }
 
 func (scan dueScan) numbersWithKey(r txn.Reader, now int64) (numbers []int64, _ error) {

@@ -71,6 +71,7 @@ func testScheduled(t *testing.T, f Factory) {
 	s.view(func(r storage.Reader) {
 		same(t, "all", scheduled(r, storage.ScheduleQuery{}), []inbox.Scheduled{early, other, late, bare})
 		same(t, "a queue", scheduled(r, storage.ScheduleQuery{Queue: "q"}), []inbox.Scheduled{early, late, bare})
+		same(t, "after a time", scheduled(r, storage.ScheduleQuery{Queue: "q", After: noon}), []inbox.Scheduled{late, bare})
 		same(t, "a number", scheduled(r, storage.ScheduleQuery{Number: other.Number}), []inbox.Scheduled{other})
 		same(t, "another queue's", scheduled(r, storage.ScheduleQuery{Queue: "q", Number: other.Number}), nil)
 		same(t, "heads", scheduled(r, storage.ScheduleQuery{HeadsOnly: true, Limit: 1}), []inbox.Scheduled{heads})
@@ -123,6 +124,10 @@ func testRipe(t *testing.T, f Factory) {
 		same(t, "made later still", scheduled(r, ripe(0, 0, 0)), []inbox.Scheduled{due, coming})
 		same(t, "either", scheduled(r, ripe(noon+2, 0, 0)), []inbox.Scheduled{due, coming, named})
 		same(t, "the first", scheduled(r, ripe(noon+2, 0, 1)), []inbox.Scheduled{due})
+
+		last := ripe(noon+1, noon, 1)
+		last.Descending = true
+		same(t, "the last", scheduled(r, last), []inbox.Scheduled{coming})
 	})
 }
 
@@ -282,7 +287,7 @@ func (s *script) askExtras(r storage.Reader) {
 	switch s.rng.IntN(4) {
 	case 0:
 		ripe := inbox.DueBy{AtMost: s.time(), MadeAfter: s.time()}
-		s.note("Scheduled and due in %q %v: %s", queue, ripe, written(list(scheduled(r, storage.ScheduleQuery{Queue: queue, DueBy: &ripe, Limit: int(s.small())}))))
+		s.note("Scheduled and due in %q %v: %s", queue, ripe, written(list(scheduled(r, storage.ScheduleQuery{Queue: queue, DueBy: &ripe, Limit: int(s.small()), Descending: ripe.AtMost%2 == 0}))))
 	case 1:
 		query := storage.ScheduleQuery{Number: s.small(), Limit: int(s.small()), HeadsOnly: s.rng.IntN(2) == 0}
 		s.note("Scheduled %+v: %s", query, written(list(scheduled(r, query))))

@@ -63,18 +63,20 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	}
 	c := r.scheduleConditions(query, last, at)
 	c.add(at + " IS NOT NULL") // the condition of that index
-	order := at + ", number"
 	if query.LastLocklessSuffices {
 		c.add("number >= $%d", int64(storage.FirstLocklessNumber))
-		order = at + " DESC, number DESC"
 	}
-	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s", payload, c, order) +
+	order := "%s, number"
+	if query.Descending || query.LastLocklessSuffices {
+		order = "%s DESC, number DESC"
+	}
+	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s", payload, c, fmt.Sprintf(order, at)) +
 		hiddenLimit(strconv.Itoa(size))
 
 	if query.HeadsOnly {
 		return db.Collect(r.tx, scheduledDest, rows, c.args...)
 	}
-	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(scheduledDest(s), nil) }, limitPageBytes(rows, "at, number"), c.args...)
+	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(scheduledDest(s), nil) }, limitPageBytes(rows, fmt.Sprintf(order, "at")), c.args...)
 }
 
 func scheduledDest(s *inbox.Scheduled) []any {
@@ -95,7 +97,12 @@ func (r Reader) scheduleConditions(query storage.ScheduleQuery, last *inbox.Sche
 	} else if due != nil {
 		c.add("("+at+" <= $%d OR delayed AND made > $%d)", due.AtMost, due.MadeAfter)
 	}
-	if last != nil {
+	if query.After != 0 {
+		c.add(at+" > $%d", query.After)
+	}
+	if last != nil && query.Descending {
+		c.add("("+at+", number) < ($%d, $%d)", last.At, last.Number)
+	} else if last != nil {
 		c.add("("+at+", number) > ($%d, $%d)", last.At, last.Number)
 	}
 	return c
