@@ -9,15 +9,13 @@ import (
 	"github.com/tundish-go/tundish/domain/jobs"
 )
 
-// checkFilterMistakes refuses a filter that compiles, but would skip every job or accept every job (LIB-2.16).
-func (in *Inbox) checkFilterMistakes(filter string) error {
-	if in.expressions.Assigns(filter) {
-		return advice.NewAssignmentError(filter)
-	}
-	if field := in.expressions.Stray(filter); field != "" {
-		return advice.NewStrayFieldError(filter, field)
-	}
-	return nil
+func (in *Inbox) findFilterMistakes(filter string) advice.FilterMistakes {
+	return advice.FilterMistakes{Filter: filter, Assigns: in.expressions.Assigns(filter), StrayField: in.expressions.Stray(filter)}
+}
+
+// checkStoredFilter refuses a subscription whose filter may skip every job or accept every job (LIB-2.16).
+func (in *Inbox) checkStoredFilter(sub inbox.Subscription) error {
+	return in.store.Caller.StoredFilterRefusal(sub.Name, in.findFilterMistakes(sub.Rules.Filter))
 }
 
 // filterToStore returns the filter that an existing subscription has once a consumer has started on it, or refuses the
@@ -48,31 +46,78 @@ func readPullHistory(r txn.Reader, sub inbox.Subscription) (jobs.PullHistory, er
 	if err != nil {
 		return jobs.PullHistory{}, err
 	}
-	unfiltered, err := r.State(jobs.UnfilteredPrefix + sub.Name)
+	marks, err := readWorkerMarks(r, sub.Name)
 	if err != nil {
 		return jobs.PullHistory{}, err
 	}
-	return jobs.PullHistory{Bindings: bindings, HasClaims: len(claimed) > 0, HasUnfilteredWorker: unfiltered.Version != 0}, nil
+	return jobs.PullHistory{Bindings: bindings, HasClaims: len(claimed) > 0, HasUnfilteredWorker: marks.hasUnfilteredWorker}, nil
 }
 
-// recordUnfilteredWorker keeps other workers from giving the subscription a filter before its first item arrives.
-func recordUnfilteredWorker(tx txn.Writer, subscription string) error {
-	return tx.PutState(inbox.State{Name: jobs.UnfilteredPrefix + subscription, Version: 1, Data: []byte("{}")})
+// CheckFilter returns an error if the worker must take no job under its subscription's filter (LIB-2.15).
+func (w *Worker) CheckFilter(stored inbox.Subscription) error {
+	return w.in.checkFilterFits(&w.consumer, stored)
 }
 
-// noticeReplacedFilter logs an error when the stored filter stops being the consumer's own. The consumer goes on with
-// the new one, because somebody has asked for it with a subscribe (LIB-2.15).
-func (c *consumerRun) noticeReplacedFilter(ctx context.Context) {
-	stored := c.bound.Subscription
-	hasOwnFilter, hasReadRules := c.Queue != "", stored.Name != ""
-	if !hasOwnFilter || !hasReadRules || stored.Rules.Filter == c.lastSeenFilter || ctx.Err() != nil {
-		return
+// checkFilterFits refuses a stored filter that differs from the consumer's own. A consumer that names no queue has no
+// filter of its own, and refuses only a mistyped one.
+func (in *Inbox) checkFilterFits(c *Consumer, stored inbox.Subscription) error {
+	switch {
+	case c.Queue == "":
+		return in.checkStoredFilter(stored)
+	case in.expressions.Equal(stored.Rules.Filter, c.Filter):
+		return nil
+	}
+	return in.store.Caller.NewOtherFilterError(stored, c.Subscriber, c.Filter)
+}
+
+// filterGuard is what a running consumer remembers about the stored filter (LIB-2.15).
+type filterGuard struct {
+	checkedFilter *string // the last one that was checked; nil before the first
+	refusal       error   // why the consumer refuses checkedFilter, or nil
+	isAwaitingFit bool    // a refusal has been logged, and the consumer has not resumed yet
+}
+
+// filterRefusal is like checkFilterFits, but parses a filter only when it has changed. It returns nil for the zero
+// subscription, which a consumer has until it reads the rules.
+func (c *consumerRun) filterRefusal(stored inbox.Subscription) error {
+	if stored.Name == "" {
+		return nil
+	}
+	if c.checkedFilter == nil || *c.checkedFilter != stored.Rules.Filter {
+		c.checkedFilter, c.refusal = new(stored.Rules.Filter), c.in.checkFilterFits(&c.Consumer, stored)
+	}
+	return c.refusal
+}
+
+// isHeldByFilter reports whether the consumer must see a filter that fits before it looks for items again.
+func (c *consumerRun) isHeldByFilter() bool {
+	return c.isAwaitingFit || c.filterRefusal(c.bound.Subscription) != nil
+}
+
+// rereadFilter replaces the search for items while the consumer is held by the filter. It reads only the subscription,
+// so its cost does not grow with the backlog.
+func (c *consumerRun) rereadFilter(ctx context.Context) error {
+	var bound inbox.BoundSubscription
+	err := c.in.store.View(ctx, func(r txn.Reader) (err error) {
+		bound, err = requireBound(r, c.Subscription, c.Subscriber)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := c.checkSubscription(bound.Subscription); err != nil {
+		return err
 	}
 
-	wasOwn := c.in.expressions.Equal(c.lastSeenFilter, c.Filter)
-	c.lastSeenFilter = stored.Rules.Filter
-	if wasOwn && !c.in.expressions.Equal(stored.Rules.Filter, c.Filter) {
-		c.Log.ErrorContext(ctx, "the subscription's filter was replaced, so this worker now gets the items that match the new one, and cannot restart with its own; deploy the new filter, or restore the old one with tundish subscribe",
-			"filter", c.Filter, "new_filter", stored.Rules.Filter)
+	refusal := c.filterRefusal(bound.Subscription)
+	fits := refusal == nil
+	switch {
+	case !fits && !c.isAwaitingFit:
+		c.Log.ErrorContext(ctx, "the subscription's filter was replaced, so this worker takes no new jobs until the filter fits it again", "error", refusal)
+	case fits && c.isAwaitingFit:
+		c.Log.InfoContext(ctx, "the subscription's filter fits again, so this worker resumes taking jobs")
 	}
+	c.bound, c.ahead, c.noRetriesAt = bound, nil, 0
+	c.mayHaveItems, c.isAwaitingFit = fits, !fits
+	return nil
 }

@@ -16,9 +16,10 @@ type wakeups struct {
 	expectedSince time.Time // when a message of a caller's transaction was announced; zero once it has arrived
 }
 
-// awaitTimer fires when the consumer should ask for a wake-up. It is nil unless the consumer has nothing to take.
+// awaitTimer fires when the consumer should ask for a wake-up. It is nil unless the consumer is free to take an
+// item, and has found none.
 func (c *consumerRun) awaitTimer(ctx context.Context) <-chan time.Time {
-	isIdle := !c.mayHaveItems && c.running < c.Workers && ctx.Err() == nil
+	isIdle := !c.mayHaveItems && c.running < c.Workers && ctx.Err() == nil && !c.isHeldByFilter()
 	if c.in.store.Await == nil || !c.awaitingSince.IsZero() || !isIdle {
 		return nil
 	}

@@ -195,6 +195,7 @@ func TestImportRefusesDamagedHistoriesAndPeriodicJobs(t *testing.T) {
 		{damaged(strings.Repeat("f", 32), periodic.ID("reports", "nightly")), "is there twice"},
 		{asVersion3(namedJob), "line 2: an export of version 3 has no periodic jobs"},
 		{asVersion3(withUnfilteredWorker(jobsLine)), "line 2: an export of version 3 has no unfiltered workers"},
+		{exportWith(strings.TrimSuffix(jobsLine, "}") + `,"worker":true}`), "line 2: an export of version 4 does not record workers"},
 		{asVersion3(jobsLine, deadLetterLine(1, soleError)), "line 3: an export of version 3 has no histories of jobs"},
 	} {
 		in, _ := archived(t, 1000)

@@ -12,8 +12,16 @@ import (
 // damage to them shows before the first line is written (CARE-7.10).
 func (e *exporter) chooseVersion(r txn.Reader) error {
 	e.version = pausesVersion
-	if len(e.periodic) > 0 || len(e.unfilteredWorkers) > 0 {
+	if len(e.periodic) > 0 {
 		e.version = historyVersion
+	}
+	for _, marks := range e.workerMarks {
+		switch {
+		case marks.hasWorker:
+			e.version = workersVersion
+		case marks.hasUnfilteredWorker:
+			e.version = max(e.version, historyVersion)
+		}
 	}
 	if len(e.subscriptions) == 0 || e.damaged.histories {
 		return nil
@@ -23,7 +31,7 @@ func (e *exporter) chooseVersion(r txn.Reader) error {
 	flush := func() error {
 		found, err := e.hasHistory(r, pending)
 		if found {
-			e.version = historyVersion
+			e.version = max(e.version, historyVersion)
 		}
 		pending = pending[:0]
 		return err

@@ -61,9 +61,12 @@ func (p *exportParser) parseSubscription(text []byte) error {
 		return malformed("the subscription %s is paused, although it has no jobs", line.Name)
 	case line.HasUnfilteredWorker && p.version < historyVersion:
 		return malformed("an export of version %d has no unfiltered workers", p.version)
+	case line.HasWorker && p.version < workersVersion:
+		return malformed("an export of version %d does not record workers", p.version)
 	}
 	sub.Paused = line.Paused
-	return p.sink.subscription(importedSubscription{Subscription: sub, bindings: bindings, hasUnfilteredWorker: line.HasUnfilteredWorker})
+	marks := workerMarks{hasWorker: line.HasWorker, hasUnfilteredWorker: line.HasUnfilteredWorker}
+	return p.sink.subscription(importedSubscription{Subscription: sub, bindings: bindings, marks: marks})
 }
 
 func (p *exportParser) parseItem(ctx context.Context, text []byte) error {

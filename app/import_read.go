@@ -36,8 +36,8 @@ type importSink interface {
 // importedSubscription is the content of a validated subscriptionLine.
 type importedSubscription struct {
 	inbox.Subscription
-	bindings            []inbox.Binding
-	hasUnfilteredWorker bool
+	bindings []inbox.Binding
+	marks    workerMarks
 }
 
 // exportParser validates the lines of an export, and passes them to a sink.

@@ -7,10 +7,10 @@ import (
 	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
-// checkJoin returns an [*advice.JoinError] if a subscribe would change a rule unasked (CMD-2.13). Rules that cannot
-// be used may be replaced by anyone.
-func checkJoin(r txn.Reader, s subscribeCall, stored inbox.Subscription) error {
-	if stored.Broken != "" {
+// checkJoin returns an [*advice.JoinError] if a subscribe would change a rule unasked (CMD-2.13). named has the
+// flags of the rules that the caller has given. Rules that are missing or cannot be used may be set by anyone.
+func checkJoin(r txn.Reader, s Subscribe, named []string, stored inbox.Subscription) error {
+	if stored.Name == "" || stored.Broken != "" {
 		return nil
 	}
 	_, isBound, err := r.Bound(s.Name, s.Subscriber)
@@ -18,7 +18,7 @@ func checkJoin(r txn.Reader, s subscribeCall, stored inbox.Subscription) error {
 		return err
 	}
 
-	join := ruleflags.Join{Stored: stored.Rules, Next: *s.Rules, Named: s.named, IsNew: !isBound}
+	join := ruleflags.Join{Stored: stored.Rules, Next: *s.Rules, Named: named, IsNew: !isBound}
 	if unasked, _ := join.Unasked(); len(unasked) == 0 {
 		return nil
 	}

@@ -29,9 +29,11 @@ const (
 // Caller describes who will read a remedy. The zero value represents a Go program.
 type Caller struct {
 	Language Language
-	// These two fields are needed only for Shell. Join quotes words for the shell. CommandLine does the same, and also
+	// These two fields are required only for Shell. Join quotes words for the shell. CommandLine does the same, and also
 	// prefixes them with the program and its --db flag.
 	Join, CommandLine func(words ...string) string
+	// Database is the value of --db, quoted for a shell, in commands for a caller without CommandLine. It may be empty.
+	Database string
 }
 
 // Choose returns the text for the caller's language.

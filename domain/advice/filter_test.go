@@ -33,25 +33,18 @@ func TestRefusedWorkerSeesBothFilters(t *testing.T) {
 }
 
 // Rules: LIB-2.12
-func TestRefusedWorkerLearnsWhatMayHaveRemovedItsFilter(t *testing.T) {
-	row := table.Of(t, filterRefusal{own: ".id"}, func(r filterRefusal) bool { return strings.Contains(r.String(), "must repeat the filter") })
-	row("none is stored", true, nil)
-	row("another is stored", false, func(r *filterRefusal) { r.stored = ".key" })
-}
-
-// Rules: LIB-2.12
 func TestRefusedWorkerLearnsHowToChangeTheFilterInItsLanguage(t *testing.T) {
 	row := table.Of(t, filterRefusal{language: Shell, stored: ".key", own: ".id"}, func(r filterRefusal) string {
-		_, call, _ := strings.Cut(r.String(), "stop the old workers and ")
+		_, call, _ := strings.Cut(r.String(), "to change the filter, ")
 		return call
 	})
 	row("a shell", "run subscribe s --as w --filter .id", nil)
-	row("a shell removes it", "run subscribe s --as w --filter ", func(r *filterRefusal) { r.own = "" })
+	row("a shell removes it", "run subscribe s --filter ", func(r *filterRefusal) { r.own = "" })
 	row("two lines in a shell", "run subscribe s --as w --filter FILTER", func(r *filterRefusal) { r.own = ".id\n" })
 	row("a long filter", "run subscribe s --as w --filter FILTER", func(r *filterRefusal) { r.own = strings.Repeat(".a", 501) })
 	row("a call", `call subscribe, giving "s", the subscriber "w" and filter ".id\n"`, func(r *filterRefusal) { r.language, r.own = Call, ".id\n" })
-	row("a call removes it", `call subscribe, giving "s", the subscriber "w" and queue "q", share "one", consume "on-ack", order_by_key true`,
-		func(r *filterRefusal) { r.language, r.own = Call, "" })
+	row("a call removes it", "run subscribe s --filter ", func(r *filterRefusal) { r.language, r.own = Call, "" })
+	row("Go removes it", "run subscribe s --filter ", func(r *filterRefusal) { r.language, r.own = Go, "" })
 	row("Go", `call Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "w", `+
 		`Rules: &inbox.Rules{Queue: "q", Share: inbox.One, Consume: inbox.OnAck, OrderByKey: true, Filter: ".id"}})`,
 		func(r *filterRefusal) { r.language = Go })

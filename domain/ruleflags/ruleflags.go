@@ -89,6 +89,8 @@ func Words(flags []Flag) (words []string) {
 			words = append(words, "--"+f.Name, f.Value)
 		case f.Value == "true":
 			words = append(words, "--"+f.Name)
+		default:
+			words = append(words, "--"+f.Name+"=false")
 		}
 	}
 	return words

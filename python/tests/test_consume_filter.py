@@ -5,6 +5,7 @@ from __future__ import annotations
 import pathlib
 
 import pytest
+from conftest import Command
 
 import tundish
 
@@ -21,7 +22,7 @@ def first_job(box: tundish.Box, expression: str | None) -> object:
 
 
 # Rules: LIB-2.12
-def test_another_filter_is_refused_until_subscribe_stores_it(path: pathlib.Path) -> None:
+def test_another_filter_is_refused_until_subscribe_stores_it(path: pathlib.Path, command: Command) -> None:
     with tundish.open(path) as box:
         box.publish("q", 1)
         assert first_job(box, ".payload > 0") == 1
@@ -37,7 +38,7 @@ def test_another_filter_is_refused_until_subscribe_stores_it(path: pathlib.Path)
         assert first_job(box, ".payload < 0") == -3
 
         box.publish("q", 4)
-        with pytest.raises(tundish.Invalid, match=r'but this worker has no filter.* queue "q", share "one"'):
+        with pytest.raises(tundish.Invalid, match="but this worker has no filter.* subscribe jobs --filter ''$"):
             first_job(box, None)
-        box.subscribe("jobs", subscriber="worker", queue="q", share="one", consume="on-ack")
+        command("subscribe", "jobs", "--filter", "")
         assert first_job(box, None) == 4

@@ -44,6 +44,17 @@ def test_one_rule_changes_alone(path: pathlib.Path, command: Command, caplog: py
     assert "limit stays as it was" in caplog.text
 
 
+# Rules: CMD-2.15, CMD-2.16
+def test_subscribe_keeps_a_workers_filter(path: pathlib.Path, command: Command, caplog: pytest.LogCaptureFixture) -> None:
+    with tundish.open(path) as box:
+        box.publish("notices", 1)
+        box.consume("mailer", lambda job: box.close(), queue="notices", filter=".payload > 0")
+    with tundish.open(path, name="worker") as box:
+        box.subscribe("mailer", queue="notices")
+    assert '"filter":".payload > 0"' in command("subscribe", "mailer", "--as", "worker")
+    assert f"{path} subscribe mailer --filter ''" in caplog.text
+
+
 # Rules: PY-2.6
 def test_encoded_json_gets_one_warning(path: pathlib.Path, caplog: pytest.LogCaptureFixture) -> None:
     with tundish.open(path) as box:

@@ -108,7 +108,20 @@ func TestSubscribeNamesTheRulesThatEmptyValuesKeep(t *testing.T) {
 	h.good("subscribe", args{"name": "red", "queue": "ci", "filter": ".payload.failed", "limit": 2})
 
 	got := h.notesOf("subscribe", args{"name": "red", "filter": "", "template": "", "limit": nil, "order_by_key": false})
-	if want := []string{"filter stays as it was; to remove it, give queue and the rules that you want to keep"}; !slices.Equal(got, want) {
+	if want := []string{"filter stays as it was; to remove it, run tundish subscribe red --filter ''"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// Rules: CMD-2.15, CMD-2.16
+func TestSubscribeNamesTheRulesThatAWorkerKeeps(t *testing.T) {
+	h := newHouse(t, "w").connect()
+	if _, err := h.inbox.StartWorker(t.Context(), app.Consumer{Subscription: "red", Subscriber: "w", Queue: "ci", Filter: ".key"}); err != nil {
+		t.Fatal(err)
+	}
+
+	got := h.notesOf("subscribe", args{"name": "red", "queue": "ci", "filter": "", "share": "one", "consume": "on-ack", "lease": "1m", "max_attempts": 3})
+	if want := []string{"red keeps its filter, because a worker has started on it; to remove that, run tundish subscribe red --filter ''"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -34,32 +34,33 @@ func (s *Service) ruleNotes(all Directory, request app.Subscribe, isRehearsal bo
 	return slices.DeleteFunc(notes, func(note string) bool { return note == "" })
 }
 
-// resetNotes names the rules of old that a replacement of all rules leaves out. old is the zero value for a new
-// subscription, and rules is nil if only some rules change. A rule that was left out is zero.
-func (s *Service) resetNotes(old inbox.Subscription, rules *inbox.Rules, verb string) []string {
-	if rules == nil || old.Name == "" || old.Broken != "" {
+// resetNotes names the rules of old that a change omits, and that are at their defaults in after. old is the zero value
+// for a new subscription.
+func (s *Service) resetNotes(old inbox.Subscription, change ruleflags.Change, after inbox.Rules, verb string) []string {
+	if old.Name == "" || old.Broken != "" {
 		return nil
 	}
-	named := ruleflags.NonZero(*rules).Names
-	reset := slices.DeleteFunc(ruleflags.Of(old.Rules), func(f ruleflags.Flag) bool { return slices.Contains(named, f.Name) })
+	kept := ruleflags.Of(after)
+	reset := slices.DeleteFunc(change.Omitted(old.Rules), func(f ruleflags.Flag) bool { return slices.Contains(kept, f) })
 	if len(reset) == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("rules of %s that were not repeated %s their defaults; to keep them, add: %s", old.Name, verb, s.spellRules(reset))}
 }
 
-// KeptRuleNotes returns a note for each rule that is still stored, although a call has given it an empty value.
-// emptied has the names of those arguments (CMD-2.10).
-func KeptRuleNotes(emptied []string, stored inbox.Rules) (notes []string) {
+// EmptyValueNotes returns a note for each rule that is still stored, although a call without a queue has given it an
+// empty value. emptied has the names of those arguments (CMD-2.10).
+func (s *Service) EmptyValueNotes(name string, emptied []string, stored inbox.Rules) (notes []string) {
 	isSet := map[string]bool{
 		"filter":       stored.Filter != "",
 		"template":     stored.Template != "",
 		"limit":        stored.Limit != 0,
 		"order_by_key": stored.OrderByKey,
 	}
-	for _, name := range emptied {
-		if isSet[name] {
-			notes = append(notes, name+" stays as it was; to remove it, give queue and the rules that you want to keep")
+	for _, argument := range emptied {
+		if isSet[argument] {
+			command := s.Inbox.Caller().RemoveRules(name, stored, strings.ReplaceAll(argument, "_", "-"))
+			notes = append(notes, argument+" stays as it was; to remove it, run "+command)
 		}
 	}
 	return notes

@@ -12,36 +12,24 @@ import (
 	"github.com/tundish-go/tundish/domain/ruleflags"
 )
 
-// rehearse prints what rules make of the newest items (ASK-5). Without rules, it uses those of the
-// subscription with the name, after the change.
-func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *subscriptionName, rules *inbox.Rules, change ruleflags.Change) error {
-	if rules == nil && wanted.name == "" {
+// rehearse prints what the rules would make of the newest items after the change (ASK-5).
+func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *subscriptionName, change ruleflags.Change, namesQueue bool) error {
+	if !namesQueue && wanted.name == "" {
 		return cli.Usage("add --queue QUEUE, or name a subscription", "--dry-run has no rules to try")
 	}
 	return env.WithService(ctx, service.Command, func(s *service.Service) error {
 		name, err := wanted.freeName(ctx, s.Inbox)
-		if err == nil && f.recipe.renew {
-			rules, err = renewedRules(ctx, s.Inbox, name)
-		}
 		if err != nil {
 			return err
 		}
-		replacesAll := rules != nil
-		if !replacesAll {
-			stored, err := storedRulesToTry(ctx, env, s, name)
-			if err != nil {
-				return err
-			}
-			rules = new(change.Apply(stored))
+		var done service.Rehearsal
+		if namesQueue {
+			done, err = s.RehearseOnQueue(ctx, name, f.as, change)
+		} else {
+			done, err = f.rehearseChange(ctx, env, s, name, change)
 		}
-		done, err := s.Rehearse(ctx, name, *rules, replacesAll)
 		if err != nil {
-			return f.withExpressionFlag(err)
-		}
-		if replacesAll && f.as != "" {
-			if err := s.RehearseJoin(ctx, env.Advice(), name, f.as, *rules); err != nil {
-				return wanted.withRecipe(err)
-			}
+			return f.withExpressionFlag(wanted.withRecipe(err))
 		}
 
 		_ = env.NoteAbsent(ctx) // the rehearsal has just reached the database
@@ -52,6 +40,24 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, wanted *sub
 		env.Notes(append(done.Notes, done.Summary()+"; nothing was stored"))
 		return nil
 	})
+}
+
+// rehearseChange tries the stored rules of a subscription, after a change or with the current version of their recipe.
+func (f *subscribeFlags) rehearseChange(ctx context.Context, env *cli.Env, s *service.Service, name string, change ruleflags.Change) (service.Rehearsal, error) {
+	if f.recipe.renew {
+		renewed, err := renewedRules(ctx, s.Inbox, name)
+		if err != nil {
+			return service.Rehearsal{}, err
+		}
+		if renewed != nil {
+			return s.Rehearse(ctx, name, *renewed)
+		}
+	}
+	stored, err := storedRulesToTry(ctx, env, s, name)
+	if err != nil {
+		return service.Rehearsal{}, err
+	}
+	return s.Rehearse(ctx, name, change.Apply(stored))
 }
 
 // storedRulesToTry returns the rules of a subscription, or an error if it is missing or cannot be used.

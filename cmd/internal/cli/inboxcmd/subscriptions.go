@@ -131,7 +131,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 		}
 		fields.Add("Jobs", fmt.Sprintf("%d leased, %d %s", info.Leased, info.Parked, word))
 	}
-	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules, false); unusable == nil && info.Rules.Filter != "" {
+	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules); unusable == nil && info.Rules.Filter != "" {
 		fields.Add("Newest items", rehearsal.Summary())
 		info.Notes = slices.Compact(slices.Sorted(slices.Values(append(info.Notes, rehearsal.Notes...))))
 	}

@@ -19,7 +19,7 @@ import (
 type SubscribeInput struct {
 	Name        string `json:"name" jsonschema:"the subscription, such as builds"`
 	As          string `json:"as,omitempty" jsonschema:"the subscriber: a lasting name, such as an agent's role"`
-	Queue       string `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace all its rules; leave it out to join an existing one, or to change only the given rules"`
+	Queue       string `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace all its rules unless a worker uses it; leave it out to join an existing one, or to change only the given rules"`
 	Filter      string `json:"filter,omitempty" jsonschema:"a jq expression over {id, queue, key, payload, created_at}; an item matches if any output is neither false nor null"`
 	Template    string `json:"template,omitempty" jsonschema:"a jq expression whose output is the text of an item"`
 	Select      string `json:"select,omitempty" jsonschema:"since-last-read (default); latest for the newest limit items only; latest-per-key for only each key's newest item that matches the filter"`
@@ -87,11 +87,13 @@ func (s *Set) Subscribe(ctx context.Context, c *rpc.Call, input SubscribeInput) 
 			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name})
 		}
 
-		kept := service.KeptRuleNotes(input.emptied, done.Rules)
-		done.Notes = append(done.Notes, kept...)
-		meansToChangeRules := rules.Queue == "" && len(change.Names)+len(kept) > 0
-		if meansToChangeRules && done.Bound && input.As == "" {
-			done.Notes = append(done.Notes, svc.NewSubscriberNotes(ctx, input.Name, who.Name)...)
+		if rules.Queue == "" {
+			kept := svc.EmptyValueNotes(input.Name, input.emptied, done.Rules)
+			done.Notes = append(done.Notes, kept...)
+			meansToChangeRules := len(change.Names)+len(kept) > 0
+			if meansToChangeRules && done.Bound && input.As == "" {
+				done.Notes = append(done.Notes, svc.NewSubscriberNotes(ctx, input.Name, who.Name)...)
+			}
 		}
 
 		out = SubscribeOutput{
