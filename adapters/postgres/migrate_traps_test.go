@@ -20,8 +20,8 @@ import (
 // oldOpening begins a transaction of the outbox, which takes no lock of the inbox.
 const oldOpening = "BEGIN; SELECT opening(current_schema(), 0, 60000, NULL, NULL)"
 
-// lastRelease returns a place with the jobs that 0.14.0 has recorded.
-func lastRelease(t *testing.T) place {
+// schema2Jobs returns a place with the jobs that 0.14.0 has recorded.
+func schema2Jobs(t *testing.T) place {
 	p := direct(t).(place)
 	p.loadDump(t, recorded+"0.14.0/jobs-postgres.sql.gz")
 	p.forgetClock(t)
@@ -77,7 +77,7 @@ func (p place) startPrepare(t *testing.T) (ended <-chan error, interrupt func())
 
 // Rules: PG-12.4, PG-16.4
 func TestOnlyPrepareRunsAMigrationThatStopsOlderPrograms(t *testing.T) {
-	owner := lastRelease(t)
+	owner := schema2Jobs(t)
 	member, before := owner.asMember(t), owner.fingerprint(t)
 	for role, p := range map[string]place{"the owner": owner, "a member": member} {
 		c, ctx := newClient(t, p.address), t.Context()
@@ -118,7 +118,7 @@ func must[T any](value T, err error) T {
 // Rules: PG-12.7
 func TestOlderProgramsCanReadTheVersionOfANewOrMigratedSchema(t *testing.T) {
 	fresh := direct(t).(place)
-	for _, p := range []place{fresh, lastRelease(t)} {
+	for _, p := range []place{fresh, schema2Jobs(t)} {
 		p.useEverythingAfterPrepare(t)
 		old := newLockQueue(t, p)
 		old.expect("SELECT version FROM opening(current_schema(), 1000, 1000, NULL, NULL)", schema.Current().Version)
@@ -154,7 +154,7 @@ func TestMigrationWaitsForAnOlderTransactionOfTheOutbox(t *testing.T) {
 // A writer reads the table tundish after it has got the inbox's lock. It could not if the migration held that table.
 // Rules: PG-16.2
 func TestMigrationLetsAnOlderWriterFinish(t *testing.T) {
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	old := newLockQueue(t, p)
 	old.exec("BEGIN; SELECT pg_advisory_xact_lock" + inboxLock)
 
@@ -170,7 +170,7 @@ func TestMigrationLetsAnOlderWriterFinish(t *testing.T) {
 // An older program's first write locks the table ack, and then waits for the inbox's lock behind the migration.
 // Rules: PG-16.2
 func TestMigrationStartsOverAfterADeadlock(t *testing.T) {
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	holder, old := newLockQueue(t, p), newLockQueue(t, p)
 	holder.lock()
 	prepared, written := make(chan error, 1), make(chan error, 1)
@@ -195,7 +195,7 @@ func TestMigrationStartsOverAfterADeadlock(t *testing.T) {
 func TestOlderPublishesInCallersTransactionsStayWhole(t *testing.T) {
 	const publish = `INSERT INTO scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
 VALUES (nextval('caller_number'), 'q', 1, 1, false, 0, '', NULL, '1')`
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	old := newLockQueue(t, p)
 	old.exec("BEGIN; " + publish)
 
@@ -212,7 +212,7 @@ func TestMigrationRefusesWhileAPromptIsBeingSent(t *testing.T) {
 	leaseEndingIn := func(seconds int) string {
 		return fmt.Sprintf("INSERT INTO @.outbox_lease VALUES ('w', 's%d', 'token', 'worker-7', 0, (extract(epoch FROM now()) + %[1]d) * 1000, 3600000, 0, 'ob_1')", seconds)
 	}
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	p.runScript(t, leaseEndingIn(3000))
 	p.expectRefusedMigration(t, domain.Busy, "the outbox worker worker-7 is sending a prompt to w/s3000; stop all outbox workers")
 
@@ -223,7 +223,7 @@ func TestMigrationRefusesWhileAPromptIsBeingSent(t *testing.T) {
 
 // Rules: PG-16.2
 func TestMigrationGivesWayToABackup(t *testing.T) {
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	backup := newLockQueue(t, p)
 	lockAll := func() {
 		backup.exec("BEGIN; LOCK " + backup.value("SELECT string_agg(tablename, ', ') FROM pg_tables WHERE schemaname = current_schema()") + " IN ACCESS SHARE MODE")
@@ -239,7 +239,7 @@ func TestMigrationGivesWayToABackup(t *testing.T) {
 
 // Rules: PG-16.2
 func TestInterruptedMigrationChangesNothing(t *testing.T) {
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	before, reader := p.fingerprint(t), newLockQueue(t, p)
 	reader.exec("BEGIN; LOCK outbox_dedupe IN ACCESS SHARE MODE")
 	ended, interrupt := p.startPrepare(t)
@@ -315,7 +315,7 @@ INSERT INTO @.ack VALUES (' failure/s 0', 0, '1', 0, 'e30='), (' bad data', 0, '
 // The server alters no table whose triggers are still to fire.
 // Rules: PG-16.1
 func TestMigrationWorksWithAnApplicationsDeferredTriggers(t *testing.T) {
-	p := lastRelease(t)
+	p := schema2Jobs(t)
 	p.runScript(t, `
 CREATE TABLE @.audit (operation text);
 CREATE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO @.audit VALUES (TG_OP); RETURN NULL; END';
