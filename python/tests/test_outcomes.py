@@ -160,3 +160,10 @@ def test_cause_that_is_a_group_is_described_by_its_leaves() -> None:
     error = chain(Park("a"), group([OSError("b"), [chain(OSError("c"), ValueError("d"))]]))
     expected = "tundish.Park: a; caused by OSError: b; OSError: c; caused by ValueError: d"
     assert result_of(error) == {"error": expected, "park": True}
+
+
+# Rules: PY-7.4, PY-7.13
+@needs_groups
+def test_group_keeps_its_own_cause() -> None:
+    error = chain(group([OSError("a")]), ValueError("b"))
+    assert result_of(error)["error"] == "OSError: a; caused by ValueError: b"

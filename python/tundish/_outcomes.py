@@ -18,10 +18,10 @@ def result_of(error: BaseException | None) -> dict[str, Any]:
     leaves = _leaves(error)
     delays = [leaf._seconds for leaf in leaves if isinstance(leaf, RetryAfter)]
     if len(delays) == len(leaves):
-        causes = _causes(leaves)
+        causes = _causes(error)
         postponement = {"retry_after": f"{max(delays)}s"}
         return postponement | {"error": _reason(causes)} if causes else postponement
-    return {"error": _reason(leaves), "park": all(isinstance(leaf, Park) for leaf in leaves)}
+    return {"error": _reason([error]), "park": all(isinstance(leaf, Park) for leaf in leaves)}
 
 
 def is_failure(error: BaseException) -> bool:
@@ -41,9 +41,10 @@ def _leaves(error: Any) -> list[BaseException]:
     return [leaf for inner in error.exceptions for leaf in _leaves(inner)]
 
 
-def _causes(errors: list[BaseException]) -> list[BaseException]:
-    """Return the exceptions that the given ones were chained to with "raise ... from error"."""
-    return [leaf for error in errors if error.__cause__ is not None for leaf in _leaves(error.__cause__)]
+def _causes(error: BaseException) -> list[BaseException]:
+    """Return what "raise ... from" has chained to an exception, or to a group and the exceptions inside it."""
+    inner = [leaf for leaf in _leaves(error) if leaf is not error]
+    return [each.__cause__ for each in [*inner, error] if each.__cause__ is not None]
 
 
 def _reason(errors: list[BaseException]) -> str:
@@ -51,8 +52,9 @@ def _reason(errors: list[BaseException]) -> str:
     levels = []
     seen: set[int] = set()  # a chain of causes can be circular
     while errors:
-        texts = dict.fromkeys("".join(traceback.format_exception_only(error)).strip() for error in errors)
+        leaves = [leaf for error in errors for leaf in _leaves(error)]
+        texts = dict.fromkeys("".join(traceback.format_exception_only(leaf)).strip() for leaf in leaves)
         levels.append("; ".join(texts))
-        seen.update(map(id, errors))
-        errors = [cause for cause in _causes(errors) if id(cause) not in seen]
+        seen.update(map(id, errors + leaves))
+        errors = [cause for error in errors for cause in _causes(error) if id(cause) not in seen]
     return "; caused by ".join(levels)[:MAX_REASON].encode(errors="replace").decode()
