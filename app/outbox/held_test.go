@@ -126,6 +126,34 @@ func TestASweepOnRequestEndsTheBackoff(t *testing.T) {
 }
 
 // Rules: OUT-2.6
+func TestASweepBeforeARetryKeepsTheOrder(t *testing.T) {
+	bubble(t, func(r *rig) {
+		s := r.service(Options{})
+		givenUp := r.accept(s, "s", "back up the table")
+		r.peer.refuse(Transient(errCut))
+		for range s.config.MaxTransientFailures {
+			wait(s.config.MaxBackoff)
+			r.once(s, "s")
+		}
+		wait(time.Second)
+		r.accept(s, "s", "now drop it")
+		r.once(s, "s")
+
+		r.peer.refuse(nil)
+		defer r.run(s)()
+		_, err := s.SweepWorkspace(r.Context(), "w")
+		r.must(err)
+		wait(time.Second)
+		_, err = s.Retry(r.Context(), "w", "s", givenUp)
+		r.must(err)
+		wait(s.config.MaxBackoff)
+		if got := r.peer.texts(); !slices.Equal(got, []string{"back up the table", "now drop it"}) {
+			r.Errorf("%q arrived", got)
+		}
+	})
+}
+
+// Rules: OUT-2.6
 func TestAWorkersSweepLeavesTheBackoff(t *testing.T) {
 	bubble(t, func(r *rig) {
 		noRecord := func(ctx, string, string, string, uint32) (string, error) { return "", nil }

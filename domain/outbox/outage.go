@@ -34,6 +34,17 @@ func HeldBackBy(e Entry, lane []Entry) string {
 	return ""
 }
 
+// WouldOvertakeGivenUp reports whether sending e would put it ahead of an earlier entry that was given up because its
+// receiver was unavailable. A sweep does not hurry such an entry, so that the user can retry the earlier one first
+// (OUT-2.6). lane is as for [HeldBackBy].
+func WouldOvertakeGivenUp(e Entry, lane []Entry) bool {
+	return slices.ContainsFunc(entriesBefore(e, lane), Entry.wasGivenUpUnreached)
+}
+
+func (e Entry) wasGivenUpUnreached() bool {
+	return e.Status == StatusError && e.foundReceiverUnavailable()
+}
+
 // entriesBefore returns the entries of a lane that were accepted before e.
 func entriesBefore(e Entry, lane []Entry) []Entry {
 	position := slices.IndexFunc(lane, func(other Entry) bool { return other.ID == e.ID })
@@ -67,7 +78,7 @@ func (p Policy) NextTry(e Entry, lane []Entry) Try {
 
 // isGivenUpInOutage reports whether an entry is in error because its receiver was unavailable for all of its tries.
 func (p Policy) isGivenUpInOutage(e Entry) bool {
-	return e.Status == StatusError && e.foundReceiverUnavailable() && e.TransientFails >= p.Config.MaxTransientFailures
+	return e.wasGivenUpUnreached() && e.TransientFails >= p.Config.MaxTransientFailures
 }
 
 // hasWaitedSinceLastTryOf reports whether the entry was already in the lane when the last send of other began, and has

@@ -70,6 +70,20 @@ func TestACheckIsNoSendBehindAnOutage(t *testing.T) {
 	}
 }
 
+// Rules: OUT-2.6
+func TestWouldOvertakeGivenUp(t *testing.T) {
+	entry, givenUp := named("entry", unavailable()), named("other", unavailable(status(StatusError)))
+
+	check := table.Of(t, givenUp, func(earlier Entry) bool { return WouldOvertakeGivenUp(entry, []Entry{earlier, entry}) })
+	check("it was given up in an outage", true, nil)
+	check("it is still retried", false, status(StatusPending))
+	check("it was rejected", false, func(e *Entry) { e.Attempts, e.FailedNo = 1, 1 })
+
+	if WouldOvertakeGivenUp(entry, []Entry{entry, givenUp}) {
+		t.Error("an entry would overtake a later one")
+	}
+}
+
 // Rules: OUT-2.5, OUT-2.6
 func TestNextTry(t *testing.T) {
 	type facts struct {

@@ -56,7 +56,7 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 	case prompts.Unreadable:
 		f.Text = subject + " cannot be read"
 	case prompts.Retrying:
-		f.Text = fmt.Sprintf("the outbox's receiver for %s was unavailable %d times", e.WorkspaceID, e.TransientFails)
+		f.Text = fmt.Sprintf("the outbox's receiver for %s was unavailable %s", e.WorkspaceID, humanize.Count(int64(e.TransientFails), "time"))
 		if workspaces > 1 {
 			f.Text += ", and sends to " + humanize.Count(workspaces-1, "other workspace") + " fail too"
 		}

@@ -80,6 +80,6 @@ func noteWhatWasNotAsked(env *cli.Env, all []outbox.Route, workspace string) {
 	case at < 0:
 		env.Note("workspace %q has no route in the configuration, so no ledger was asked; %s", workspace, remedy)
 	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent:
-		env.Note("the route of workspace %q has no ledger and no verifier, so nobody can be asked; %s", workspace, remedy)
+		env.Note("the route of workspace %q has no ledger and no verifier, so no prompt in error was rechecked; %s", workspace, remedy)
 	}
 }

@@ -63,7 +63,10 @@ const (
 	// outageTries is how often a receiver must be unavailable for one prompt before that needs the user.
 	// With the default settings, that takes 150 seconds.
 	outageTries = 5
-	// unconfirmedTries is the same for verifications without a clear answer, and takes nine minutes.
+	// outageAge is the age from which that is so after fewer tries. Those that a sweep starts are not counted, so
+	// frequent sweeps would otherwise hide an outage.
+	outageAge = 10 * time.Minute
+	// unconfirmedTries is like outageTries for verifications without a clear answer, and takes nine minutes.
 	unconfirmedTries = 10
 	// pickupTime is how long a worker with routes of its own gets to take a prompt.
 	pickupTime = 5 * time.Second
@@ -168,7 +171,8 @@ func judgeByAttempts(e outbox.Entry) (State, Urgency) {
 	case e.Status == outbox.StatusVerifying:
 		return Verifying, Fine
 	case e.Attempts+e.TransientFails > 0:
-		return Retrying, stuckIf(e.TransientFails >= outageTries)
+		isOldAndUnreached := e.HoldsBack() && e.LastAttemptAt.Sub(e.AcceptedAt) >= outageAge
+		return Retrying, stuckIf(e.TransientFails >= outageTries || isOldAndUnreached)
 	}
 	return Queued, Fine
 }

@@ -7,7 +7,21 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
+
+// Rules: OUT-22.16
+func TestUncountedTriesDoNotHideAnOutage(t *testing.T) {
+	swept := outbox.Entry{Status: outbox.StatusPending, AttemptNo: 1, TransientFails: 2, AcceptedAt: ago(600), LastAttemptAt: now}
+
+	check := table.Of(t, swept, func(e outbox.Entry) Urgency {
+		_, urgency := judgeByAttempts(e)
+		return urgency
+	})
+	check("the receiver is unavailable after ten minutes", Stuck, nil)
+	check("the prompt is younger", Passing, func(e *outbox.Entry) { e.AcceptedAt = ago(599) })
+	check("its last send reached the receiver", Passing, func(e *outbox.Entry) { e.Attempts, e.FailedNo = 1, 1 })
+}
 
 // Rules: OUT-22.15
 func TestPromptsThatAnOutageHoldsBackAreNoTroubleOfTheirOwn(t *testing.T) {
