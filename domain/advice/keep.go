@@ -12,9 +12,9 @@ import (
 // KeptRuleNotes returns a note for each rule that a worker's subscription has kept although a call omitted it, with the
 // command that removes the rule (CMD-2.16). Share and consume get one note, because a worker needs both.
 func (c Caller) KeptRuleNotes(name string, outcome ruleflags.Outcome) (notes []string) {
-	note := func(subject, effect string, rules ...string) {
-		notes = append(notes, fmt.Sprintf("%s keeps %s, because a worker has started on it; to remove that%s, run %s",
-			name, subject, effect, c.RemoveRules(name, outcome.Rules, rules...)))
+	note := func(subject, purpose string, rules ...string) {
+		notes = append(notes, fmt.Sprintf("%s keeps %s, because a worker has started on it; %s, run %s",
+			name, subject, purpose, c.RemoveRules(name, outcome.Rules, rules...)))
 	}
 
 	var leasing []ruleflags.Flag
@@ -24,13 +24,13 @@ func (c Caller) KeptRuleNotes(name string, outcome ruleflags.Outcome) (notes []s
 		case slices.Contains(ruleflags.Leasing(), f):
 			leasing, leasingNames = append(leasing, f), append(leasingNames, f.Name)
 		case isExpression(f):
-			note("its "+f.Name, "", f.Name)
+			note("its "+f.Name, "to remove that", f.Name)
 		default:
-			note(c.Rules(f), "", f.Name)
+			note(c.Rules(f), "to remove that", f.Name)
 		}
 	}
 	if leasing != nil {
-		note(c.Rules(leasing...), " at the cost of its workers and unfinished jobs", leasingNames...)
+		note(c.Rules(leasing...), "to remove that, which stops its workers and abandons their unfinished jobs", leasingNames...)
 	}
 	return notes
 }

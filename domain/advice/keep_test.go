@@ -18,7 +18,7 @@ func TestEachKeptRuleComesWithTheCommandThatRemovesIt(t *testing.T) {
 	want := []string{
 		"s keeps OrderByKey: true, because a worker has started on it; to remove that, run tundish --db t.db subscribe s --order-by-key=false",
 		"s keeps its filter, because a worker has started on it; to remove that, run tundish --db t.db subscribe s --filter ''",
-		"s keeps Share: inbox.One, Consume: inbox.OnAck, because a worker has started on it; to remove that at the cost of its workers and unfinished jobs, " +
+		"s keeps Share: inbox.One, Consume: inbox.OnAck, because a worker has started on it; to remove that, which stops its workers and abandons their unfinished jobs, " +
 			"run tundish --db t.db subscribe s --share all --consume on-read --order-by-key=false",
 	}
 	if !slices.Equal(got, want) {
