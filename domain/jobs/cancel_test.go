@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
 
 // Rules: JOB-7.2, JOB-7.3, JOB-7.5
@@ -47,4 +48,37 @@ func TestWhatCanBeCancelled(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
 		}
 	}
+}
+
+// Rules: JOB-7.1
+func TestWhatACancelledJobHadDone(t *testing.T) {
+	check := table.Of(t, waitingJob(), func(f Facts) string { return fmt.Sprint(Target{Subscriptions: []Facts{f}}.Traces()) })
+	after := func(lease func(*Facts), failures ...inbox.Failure) func(*Facts) {
+		return func(f *Facts) { lease(f); f.History = failures }
+	}
+	failed := func(text string) inbox.Failure {
+		return inbox.Failure{Number: 1, Kind: inbox.FailedWithError, Error: text}
+	}
+	postponed := inbox.Failure{Number: 1, Kind: inbox.Postponed, Error: "later"}
+
+	check("it waits", "[]", nil)
+	check("its first attempt runs", "[]", leased("ann", 101, 1))
+	check("it was interrupted", "[{s 0 }]", leased("", 100, 0))
+	check("its second attempt runs", "[{s 2 }]", leased("ann", 101, 2))
+	check("it runs after a postponement", "[{s 1 }]", after(leased("ann", 101, 1), postponed))
+	check("it has failed twice", "[{s 2 second}]", after(leased("", 100, 2), failed("first"), failed("second")))
+	check("its last attempt gave no reason", "[{s 3 first}]", after(leased("ann", 100, 3), failed("first"), failed("")))
+}
+
+// Rules: KEY-2.4
+func TestWhichDeadLettersHoldAKey(t *testing.T) {
+	dead := waitingJob()
+	leased("ann", 100, 3)(&dead)
+	dead.Item.Key, dead.Subscription.Rules.OrderByKey = new("order-7"), true
+
+	check := table.Of(t, dead, func(f Facts) bool { return Target{Item: f.Item, Subscriptions: []Facts{f}}.IsDeadInOrder() })
+	check("it is dead, and has a key", true, nil)
+	check("it has no key", false, func(f *Facts) { f.Item.Key = nil })
+	check("its subscription ignores keys", false, func(f *Facts) { f.Subscription.Rules.OrderByKey = false })
+	check("it is running", false, leased("ann", 101, 3))
 }

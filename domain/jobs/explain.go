@@ -76,7 +76,7 @@ func explainRetry(d Delivery, attempt string) string {
 	case d.Postponed != "":
 		return "Its handler has postponed it, which does not count as an attempt."
 	case d.Attempts == 0:
-		return "It waits for the next pull, with all of its attempts left."
+		return "A worker had already begun it, so some of its work may be done. It waits for the next pull, with all of its attempts left."
 	case d.Owner != "":
 		return "The lease of " + d.Owner + " ended without an ack, in attempt " + attempt + "."
 	}

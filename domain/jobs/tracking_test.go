@@ -63,6 +63,7 @@ func TestExplanationSaysWhatTheRecordsCannotTell(t *testing.T) {
 		"did is not recorded":                           func(f *Facts) { f.Filter.Rejects, f.Subscription.Scan = true, 5 },
 		"no time to try the filter":                     func(f *Facts) { f.Filter.IsUntried = true },
 		"ann ended without an ack, in attempt 2 of 3":   leased("ann", 100, 2),
+		"A worker had already begun it":                 leased("", 100, 0),
 		"with all of its attempts left":                 leased("", 100, 0),
 	} {
 		facts := waitingJob()
