@@ -87,6 +87,64 @@ func TestKeysActOnTheSelectedPullRequest(t *testing.T) {
 	o.awaitEnd()
 }
 
+// recordNotifications lets a page notify as if its window were in the background, and keeps the texts in notes.
+const recordNotifications = `window.notes = []; document.hasFocus = () => false
+	window.Notification = class {
+		static permission = 'granted'
+		static requestPermission = async () => 'granted'
+		constructor(title, { body }) { notes.push(body) }
+	}; 0`
+
+// Rules: SEE-3.6, WEB-5.1, WEB-12.1, WEB-12.2
+func TestPageFollowsAHostThroughAPermissionPrompt(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	o := newOffice(t)
+	o.guide.env = append(o.guide.env, isolated.PatientHooks)
+	cart := o.sit("cart", "me/app", "cart")
+	setStatus := func(status string) {
+		o.run(cart.inShell(`echo '` + status + `' >"$HOME/.claude/sessions/$CLAUDE_PID.json"`))
+	}
+
+	setStatus(`{"status":"busy"}`)
+	page, _ := o.browse()
+	page.See("#agents .session", "working")
+	page.Script(recordNotifications)
+	page.ClickOn("Notify me")
+	setStatus(`{"status":"waiting","waitingFor":"permission prompt"}`)
+	page.See("#open", "cart.claude waits at a dialog (permission prompt)")
+	page.Until("document.title.startsWith('(1) ') && notes.join().includes('waits at a dialog')")
+
+	setStatus(`{"status":"busy"}`)
+	page.See("#agents .session", "working")
+	page.Until("!document.getElementById('open').innerText.includes('dialog')")
+
+	cart.leave()
+	o.run("tundish init --remove --yes")
+	o.awaitEnd()
+}
+
+// Rules: OUT-22.3, WEB-3.14
+func TestPageAsksBeforeItResumesRestoredPrompts(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	e := &evening{T: t, guide: newGuide(t, builds[0])}
+	e.run(`printf 'format: 1\ndatabase: t.db\n' >c.yml
+		tundish outbox accept shop ses deploy; tundish backup saved.db; rm t.db*; tundish restore saved.db`)
+
+	page, origin := e.browse()
+	page.Visit(origin + "/outbox")
+	page.See("main", "paused, in doubt")
+	page.ClickOn("Resume it")
+	page.See(":modal", "they may arrive twice")
+	page.Press("Escape")
+
+	page.ClickOn("Resume it") // it is still paused
+	page.See(":modal", "they may arrive twice")
+	page.ClickOn("Resume it")
+	page.SeeNotice("shop is not paused any more")
+}
+
 // The routes of these receivers differ in what can be done about a send whose outcome is unknown.
 const pageRoutes = `
 outbox:
@@ -98,7 +156,7 @@ outbox:
     - {workspace: idempotent, deliver: 'exec:sh receive.sh', idempotent: true}
 `
 
-// Rules: WEB-3.1, WEB-3.10, WEB-3.11, WEB-3.12, WEB-9.5
+// Rules: WEB-3.1, WEB-3.7, WEB-3.10, WEB-3.11, WEB-3.12, WEB-9.5
 func TestPageActsOnRealAgentsRunnersAndWorkers(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
@@ -115,7 +173,9 @@ func TestPageActsOnRealAgentsRunnersAndWorkers(t *testing.T) {
 
 			page, origin := e.browse()
 			e.answerOnThePage(page)
+			e.declineOnThePage(page)
 			e.steerARunner(page, origin)
+			e.cancelOnThePage(page, origin)
 			e.decideOnPrompts(page, origin)
 		})
 	}
@@ -166,6 +226,31 @@ func (e *evening) answerOnThePage(page *browsertest.Tab) {
 
 	o := office{evening: e}
 	o.wantAll(o.onTerminal("tundish show 2"), "May I merge?", "answers mail 2", "After the review.")
+}
+
+func (e *evening) declineOnThePage(page *browsertest.Tab) {
+	asker := e.background("exec tundish send ann 'May I force-push?' --wait 10m --as fixer")
+	page.See("#open", "May I force-push?")
+	page.ClickOn("Decline…")
+	page.See(":modal", "May I force-push?")
+	page.ClickOn("Decline the question")
+	if answer, err := asker.ReadString('\n'); !strings.Contains(answer, "This is not an approval") {
+		e.Fatalf("the agent has got %q: %v", answer, err)
+	}
+}
+
+// cancelOnThePage confirms a cancel after a runner has begun the job, and has been stopped.
+func (e *evening) cancelOnThePage(page *browsertest.Tab, origin string) {
+	e.run("tundish subscribe bills --as worker --queue bills --share one --consume on-ack; tundish publish bills --raw charge")
+	page.Visit(origin + "/queue?name=bills")
+	page.ClickOn("Cancel")
+	page.See(":modal", "will be deleted for good")
+
+	e.run("tundish work bills -- sh -c 'kill -TERM $PPID; exec sleep 3600' || true")
+	page.ClickOn("Cancel the job")
+	page.See(":modal", "A worker had already begun it")
+	page.ClickOn("Cancel the job")
+	page.SeeNotice("had already begun in bills")
 }
 
 func (e *evening) steerARunner(page *browsertest.Tab, origin string) {

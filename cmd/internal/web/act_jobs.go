@@ -163,7 +163,7 @@ func (s *server) cancel(ctx context.Context, f form) (notice, error) {
 		if !isKnownJob(targets[0]) {
 			return noticef("%s was deleted.", nameItem("Item", targets[0].Item)), nil
 		}
-		return noticef("%s was cancelled.", nameJob(targets[0].Item)).with(service.CancelNotes(targets[0])...), nil
+		return noticef("%s was cancelled.", nameJob(targets[0].Item)).with(service.CancelledNotes(targets[0])...), nil
 	}
 
 	return f.actOnSeen(act, func() (question, error) {

@@ -14,8 +14,7 @@ import (
 // maxQuotedBytes is how much of a message or a job a notice quotes.
 const maxQuotedBytes = 60
 
-// declinedAnswer is sent to an agent that is waiting for an answer, if the user marks its question
-// as done without answering.
+// declinedAnswer is sent to an agent that is waiting for an answer, if the user declines its question.
 const declinedAnswer = "[No answer: your question was closed on the web page. This is not an approval.]"
 
 // ack marks the person's own messages as done, or else acks a job for its holder.
@@ -35,7 +34,10 @@ func (s *server) ack(ctx context.Context, f form) (notice, error) {
 		return notice{}, err
 	}
 
-	n := notice{Text: "Done with " + s.describeMessages(ctx, ids), undo: reversal{"undo", "item", f.Values["item"]}}
+	n := notice{Text: "Done with " + s.describeMessages(ctx, ids)}
+	if len(declined) == 0 { // nothing can make a sender wait again
+		n.undo = reversal{"undo", "item", f.Values["item"]}
+	}
 	for _, one := range acked {
 		n = n.with(one.Notes...)
 		if slices.Contains(declined, one.Item) {
@@ -48,8 +50,7 @@ func (s *server) ack(ctx context.Context, f form) (notice, error) {
 }
 
 // declineQuestions sends declinedAnswer for those of the messages whose senders wait, and returns their ids. That
-// cannot be undone, so it asks first, unless the user has clicked the button of a question that was shown as waiting
-// (WEB-3.7).
+// cannot be undone, so it always asks first (WEB-3.7).
 func (s *server) declineQuestions(ctx context.Context, f form, ids []int64) (declined []int64, _ error) {
 	blocking, err := s.BlockingQuestions(ctx)
 	if err != nil {
@@ -57,8 +58,8 @@ func (s *server) declineQuestions(ctx context.Context, f form, ids []int64) (dec
 	}
 	waiting := slices.DeleteFunc(blocking, func(l app.Letter) bool { return l.To != s.Person || !slices.Contains(ids, l.ID) })
 
-	if len(waiting) > 0 && !f.Has("declines") {
-		q := question{Text: "“Done” would tell an agent that no answer comes.", Yes: "Decline the question"}
+	if len(waiting) > 0 {
+		q := question{Text: "The agent will be told that no answer is coming. This cannot be undone.", Yes: "Decline the question"}
 		for _, l := range waiting {
 			q.Warnings = append(q.Warnings, describeWait(l))
 		}

@@ -87,6 +87,7 @@ func (s *server) unsentPart(ctx context.Context, f form, to, text string) (draft
 func cutSentText(text, sent string) (rest string, found bool) {
 	sent = strings.TrimRightFunc(sent, unicode.IsSpace)
 	after, hasPrefix := strings.CutPrefix(text, sent)
+	after = strings.TrimLeft(after, ",.;:!") // these only end the words that were sent
 	rest = strings.TrimLeftFunc(after, unicode.IsSpace)
 	splitsWord := after != "" && rest == after
 	if sent == "" || !hasPrefix || splitsWord {
@@ -153,7 +154,7 @@ func (s *server) confirmDestination(ctx context.Context, f form, to destination,
 		return nil
 	}
 
-	q := question{Quote: text, Yes: "Send it anyway"}
+	q := question{Quote: text, Yes: fmt.Sprintf("Answer #%d anyway", to.re)}
 	switch {
 	case to.isRemoved():
 		q.Text = fmt.Sprintf("Nothing was sent, because #%d was taken back or deleted.", to.re)
@@ -172,7 +173,10 @@ func (s *server) confirmDestination(ctx context.Context, f form, to destination,
 		q.Yes = "Send it as a new message"
 	}
 	for _, l := range waiting {
-		q.Warnings, q.Waiting = append(q.Warnings, describeWait(l)), append(q.Waiting, l.ID)
+		q.Warnings = append(q.Warnings, describeWait(l))
+		if to.re == 0 { // an answer to one message is never offered as the answer to another
+			q.Waiting = append(q.Waiting, l.ID)
+		}
 	}
 	return f.require(q)
 }

@@ -23,7 +23,7 @@ func (b *browser) drafts(want string) {
 // point moves the pointer to an element.
 func (b *browser) point(selector string) (x, y float64) {
 	b.Helper()
-	at := run(b, chromedp.Evaluate[[]float64](fmt.Sprintf("(r => [r.x + r.width/2, r.y + r.height/2])(document.querySelector(%q).getBoundingClientRect())", selector)))
+	at := b.middleOf(selector)
 	run(b, chromedp.MouseEvent("mouseMoved", at[0], at[1]))
 	b.Until(fmt.Sprintf("document.querySelector(%q).matches(':hover')", selector))
 	return at[0], at[1]
@@ -51,8 +51,8 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 	b.Script("history.back()")
 	b.See("#needs", "May I drop the users?")
 	b.drafts("1=Yes")
-	b.Until("!document.querySelector('[data-moved]')")
 	run(b, chromedp.Click("#letter-2 .do button"))
+	b.ClickOn("Decline the question")
 	b.SeeNotice("Done with #2")
 	b.drafts("1=Yes")
 
@@ -64,7 +64,7 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 	run(b, chromedp.SendKeys("#talk textarea", "No"))
 	b.Script("window.working = fetch; fetch = (to, options) => working(to, options).then(() => Promise.reject())") // the answer is lost
 	run(b, chromedp.Click("#talk .write button"))
-	b.SeeNotice("does not answer")
+	b.SeeNotice("did not answer")
 	b.visit("/agent?name=release&re=3")
 	b.drafts("3=No")
 	run(b, chromedp.Click("#talk .write button"))

@@ -54,11 +54,13 @@ func TestFieldTakesOnlyAQuestionThatWasSeenAlone(t *testing.T) {
 	short.Skip(t)
 	r := newRig(t)
 	b := r.openSteered("/agent?name=fixer")
+	var before int64
 	wantLater := func(message int64) {
 		t.Helper()
-		b.wantTarget(0)
+		b.wantTarget(before)
 		b.passTime(2 * time.Second)
 		b.wantTarget(message)
+		before = message
 	}
 
 	first := b.asks("May I reformat the README?")
@@ -99,16 +101,19 @@ func TestTypedOrPointedFieldKeepsItsTarget(t *testing.T) {
 	b.passTime(time.Minute)
 	b.wantTarget(0)
 	b.await(b.SendField)
-	b.wantNotice("Nothing was sent, because fixer would go on waiting.")
+	b.seeDialog("Nothing was sent, because fixer would go on waiting.")
 	b.drafts("null=Go on")
 	b.await(func() { b.ClickOn("Send it as a new message") })
 	r.wantMail("fixer", "0:Go on")
 
-	for link, target := range map[string]int64{"#letter-1 [data-re]": note, ".write [data-re]": 0} {
-		b.Script(fmt.Sprintf("document.querySelector('#letter-%d [data-re]').click(); document.querySelector(%q).click()", asked, link))
+	for _, choice := range []struct {
+		link   string
+		target int64
+	}{{"#letter-1 [data-re]", note}, {".write [data-re]", 0}} {
+		b.Script(fmt.Sprintf("document.querySelector('#letter-%d [data-re]').click(); document.querySelector(%q).click()", asked, choice.link))
 		b.showChanges()
 		b.passTime(time.Minute)
-		b.wantTarget(target)
+		b.wantTarget(choice.target)
 	}
 	b.Write("No")
 	b.await(b.SendField)
@@ -153,10 +158,11 @@ func TestAnythingButAnAnswerToAWaitingAgentAsksFirst(t *testing.T) {
 	inOrder(t, question, "Nothing was done", ">yes</pre>", "reformat", "force-push", "the answer to #4", "the answer to #5", "as a new message")
 
 	r.reply(4, "from a terminal")
-	question = r.click(question, "Send it as the answer to #4")
-	inOrder(t, question, "#4 from fixer has been closed meanwhile", "from a terminal", "force-push")
+	late := r.click(question, "Send it as the answer to #4")
+	inOrder(t, late, "#4 from fixer has been closed meanwhile", "from a terminal", "force-push")
+	lacks(t, late, "the answer to #5")
 	inOrder(t, r.click(question, "Send it as the answer to #5"), "Your answer to #5 was sent")
-	inOrder(t, r.click(question, "Send it anyway"), "was not repeated")
+	inOrder(t, r.click(late, "Answer #4 anyway"), "was not repeated")
 	r.wantMail("fixer", "0:Hello,4:from a terminal,5:yes")
 }
 
@@ -209,7 +215,7 @@ func TestDraftOfAClosedOrRemovedMessageStaysOnTheFirstPage(t *testing.T) {
 
 	run(b, chromedp.Focus("#letter-2 textarea"))
 	b.await(b.SendField)
-	b.wantNotice("Nothing was sent, because #2 was taken back or deleted.")
+	b.seeDialog("Nothing was sent, because #2 was taken back or deleted.")
 	b.await(func() { b.ClickOn("Send it as a new message") })
 	r.wantMail("fixer", "0:No")
 	b.drafts("1=No")
@@ -225,7 +231,7 @@ func TestAnswerToARemovedMessageCanBeSentFromItsPage(t *testing.T) {
 	r.must(err)
 
 	b.answer("No")
-	b.wantNotice("#1 was taken back or deleted")
+	b.seeDialog("#1 was taken back or deleted")
 	b.ClickOn("Send it as a new message")
 	b.SeeNotice("Your message was sent to fixer.")
 	b.Until("location.pathname === '/'")
@@ -268,10 +274,10 @@ func TestDoubleClickDoesNotAnswerTheNextQuestionOfThePage(t *testing.T) {
 
 	r.reply(1, "from a terminal")
 	b.await(func() { b.ClickOn("Send it as the answer to #1") })
-	b.Script("document.querySelector('[data-choice]').dispatchEvent(new MouseEvent('click', {bubbles: true, detail: 2}))")
-	b.showChanges() // it waits for all earlier requests
+	b.Script("document.querySelector(':modal [action] button').dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 2}))")
+	b.settle()
 	r.wantMail("fixer", "1:from a terminal")
-	b.wantNotice("Send it as the answer to #2")
+	b.seeDialog("Answer #1 anyway")
 }
 
 // Rules: WEB-3.2
@@ -284,7 +290,7 @@ func TestEachSentenceArrivesOnceAfterALostConnection(t *testing.T) {
 		b.Script("window.working = fetch; fetch = " + failure + "; 0")
 		b.Write(first)
 		b.SendField()
-		b.See("#notices", "does not answer")
+		b.See("#notices", "did not answer")
 		b.Script("fetch = working; 0")
 		b.Write(second)
 		b.SendField()
@@ -310,6 +316,12 @@ func TestOnlyAnExtendedDraftLosesItsBeginning(t *testing.T) {
 	inOrder(t, send("first", "fixer", "Now test it.\nThen push. "), "was not repeated")
 	send("second", "fixer", "Now test it.\nThen push. Thanks.")
 	r.wantMail("fixer", "0:No,0:Now test it.,0:Then push.,0:Now test it.\nThen push. Thanks.")
+
+	send("comma", "deployer", "Deploy it")
+	send("comma", "deployer", "Deploy it, but slowly")
+	send("version", "deployer", "Use v1")
+	send("version", "deployer", "Use v1.2")
+	r.wantMail("deployer", "0:Deploy it,0:but slowly,0:Use v1,0:Use v1.2")
 
 	send("third", "docs", "Stop.")
 	send("third", "release", "Stop. Now.")

@@ -15,7 +15,6 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/confirm"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/jobs"
 	"github.com/tundish-go/tundish/domain/source"
@@ -28,18 +27,18 @@ const maxPayload = 64 << 10
 // itemData is what the page of an item shows.
 type itemData struct {
 	app.Story
-	Letter       *app.Letter
-	Answers      []app.Letter // to Letter
-	Title        string       // of a job; empty for other items
-	IsFromSource bool         // nobody would read an answer
-	News         string       // the text of news of a branch, or of an answer of tundish ci
-	Text         string       // the payload
-	Size         int
-	Cut          bool
-	Happened     []event                    // the oldest first
-	Deliveries   []jobs.Delivery            // those that reject the item come last
-	Versions     map[string]confirm.Version // of the item in each subscription
-	More         int                        // the number of deliveries that are left out
+	Letter         *app.Letter
+	Answers        []app.Letter // to Letter
+	Title          string       // of a job; empty for other items
+	IsFromSource   bool         // nobody would read an answer
+	News           string       // the text of news of a branch, or of an answer of tundish ci
+	Text           string       // the payload
+	Size           int
+	Cut            bool
+	Happened       []event                  // the oldest first
+	Deliveries     []jobs.Delivery          // those that reject the item come last
+	BySubscription map[string]jobs.Delivery // all deliveries, including those that are left out
+	More           int                      // the number of deliveries that are left out
 }
 
 // event is one line in the history of an item.
@@ -93,9 +92,9 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 }
 
 func (d *itemData) addDeliveries(deliveries []jobs.Delivery) {
-	d.Versions = map[string]confirm.Version{}
+	d.BySubscription = map[string]jobs.Delivery{}
 	for _, one := range deliveries {
-		d.Versions[one.Subscription] = confirm.OfJob(one)
+		d.BySubscription[one.Subscription] = one
 	}
 
 	isRejected := func(d jobs.Delivery) bool { return d.State == jobs.Rejected }
@@ -148,7 +147,7 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 			all = append(all, event{At: l.Granted, Text: "leased to " + l.Owner + " in " + l.Subscription + " (" + tries + "), until " + humanize.Clock(l.Until, now), Lease: &l})
 		case l.Attempts == 0:
 			all = append(all, event{At: l.Granted, Text: "waiting again in " + l.Subscription + ", with all of its attempts"})
-		default:
+		case l.Owner == "": // a lost lease keeps its owner, and is among the failures
 			all = append(all, event{At: l.Granted, Text: "given back in " + l.Subscription + " after " + tries})
 		}
 	}

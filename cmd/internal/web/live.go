@@ -75,12 +75,13 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 	defer outboxMonitor.Wait()
 	outboxMonitor.Go(func() { s.monitorOutbox(ctx, func() { outboxChanges.Add(1) }) })
 
-	var seen [4]any
+	var seen [5]any
 	var changedAt time.Time
 	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
-		version := [4]any{stored, s.Sessions.Version(s.Now()), turns, outboxChanges.Load()}
+		blocking, _ := s.BlockingQuestions(ctx)  // a wait can end without a write; the next page reports an error
+		version := [5]any{stored, s.Sessions.Version(s.Now()), turns, len(blocking), outboxChanges.Load()}
 		hasChanged := err == nil && version != seen
 		if hasChanged || time.Since(changedAt) > refreshInterval {
 			seen, changedAt = version, time.Now()

@@ -152,11 +152,14 @@ func TestWholePageWorksWithKeys(t *testing.T) {
 	b.Until("location.pathname === '/item'")
 }
 
-// Pages fit a phone, follow the system's colours, and pass the rules of axe-core, if AXE
+// Pages and dialogs fit a phone, follow the system's colours, and pass the rules of axe-core, if AXE
 // names its file.
 // Rules: WEB-7.3
 func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	short.Skip(t)
+	if os.Getenv("AXE") == "" {
+		t.Log("without the rules of axe-core: run make axe")
+	}
 	r := newRig(t)
 	r.village()
 	r.reports(1)
@@ -166,48 +169,61 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	_, done := r.post("ack", "item", "45", "as", "ann", "subscription", "mail:ann")
 	_, question := r.post("dismiss", "workspace", "web", "session", "ses_2", "id", r.prompts[1])
 	_, cancel := r.post("cancel", "item", "40", "version", "old")
-	r.checkAccessibility(done, question, cancel, "/queue?name=jobs&dead=jobs", "/queue?name=jobs&find=%2340", "/item?id=41", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody")
+	r.open().checkAccessibility(done, question, cancel, "/queue?name=jobs&dead=jobs", "/queue?name=jobs&find=%2340", "/item?id=41", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody")
 
 	r, store := newSQLiteRig(t)
 	r.importPeriodicJobs()
-	r.checkAccessibility("/queue?name=reports", r.serveOnePrompt(store, nil), "/outbox", "/outbox?id=unknown")
+	r.open().checkAccessibility("/queue?name=reports", r.serveOnePrompt(store, nil), "/outbox", "/outbox?id=unknown")
+
+	b := newRig(t).open()
+	b.screen(380, "light")
+	b.showEachDialog(func(name string) {
+		for _, scheme := range []string{"dark", "light"} {
+			b.screen(380, scheme)
+			b.checkScreen("the dialog " + name + ", " + scheme)
+		}
+	})
 }
 
 // checkAccessibility opens some pages at the width of a phone, in both color schemes.
-func (r *rig) checkAccessibility(paths ...string) {
-	t := r.T
-	b := r.open()
-	axe, err := os.ReadFile(os.Getenv("AXE"))
-	if os.Getenv("AXE") == "" {
-		t.Log("without the rules of axe-core: run make axe")
-	} else if err != nil {
-		t.Fatal(err)
-	}
+func (b *browser) checkAccessibility(paths ...string) {
 	for _, path := range paths {
 		grounds := map[string]bool{}
 		for _, scheme := range []string{"light", "dark"} {
 			b.screen(380, scheme)
-			run(b, chromedp.Navigate(r.url+path))
+			run(b, chromedp.Navigate(b.url+path))
 			b.Until("document.readyState === 'complete'")
-			if wide := run(b, chromedp.Evaluate[int]("document.documentElement.scrollWidth")); wide > 380 {
-				t.Errorf("%s is %d pixels wide", path, wide)
-			}
-			if hidden := run(b, chromedp.Evaluate[string]("[...document.querySelectorAll('.sheet')].filter(s => s.scrollWidth > s.clientWidth).map(s => s.innerText).join()")); hidden != "" {
-				t.Errorf("%s hides a part of %s", path, hidden)
-			}
+			b.checkScreen(path + ", " + scheme)
 			grounds[run(b, chromedp.Evaluate[string]("getComputedStyle(document.body).backgroundColor"))] = true
-			if len(axe) == 0 {
-				continue
-			}
-			run(b, chromedp.Evaluate[chromedp.Void](string(axe)))
-			found := run(b, chromedp.Evaluate[string](`axe.run().then(r => r.violations.map(v => v.id + ': ' + v.nodes.map(n => n.html + ' ' + n.failureSummary).join('\n')).join('\n'))`, chromedp.EvalAwaitPromise))
-			if found != "" {
-				t.Errorf("%s, %s:\n%s", path, scheme, found)
-			}
 		}
 		if len(grounds) != 2 {
-			t.Errorf("%s has the colours %v", path, grounds)
+			b.Errorf("%s has the colours %v", path, grounds)
 		}
+	}
+}
+
+// checkScreen checks what a screen of 380 pixels shows now.
+func (b *browser) checkScreen(name string) {
+	if wide := run(b, chromedp.Evaluate[int]("document.documentElement.scrollWidth")); wide > 380 {
+		b.Errorf("%s is %d pixels wide", name, wide)
+	}
+	if hidden := run(b, chromedp.Evaluate[string]("[...document.querySelectorAll('.sheet, :modal')].filter(s => s.scrollWidth > s.clientWidth).map(s => s.innerText).join()")); hidden != "" {
+		b.Errorf("%s hides a part of %s", name, hidden)
+	}
+	const controls = "[...document.querySelectorAll('button, summary, .do a, [data-re], a.back, .close, #older')]"
+	if low := run(b, chromedp.Evaluate[string](controls+".filter(one => one.checkVisibility() && one.offsetHeight < 44).map(one => one.outerHTML).join()")); low != "" {
+		b.Errorf("%s has controls that are too low for a finger: %s", name, low)
+	}
+
+	if os.Getenv("AXE") == "" {
+		return
+	}
+	axe, err := os.ReadFile(os.Getenv("AXE"))
+	b.must(err)
+	b.Script(string(axe))
+	found := run(b, chromedp.Evaluate[string](`axe.run().then(r => r.violations.map(v => v.id + ': ' + v.nodes.map(n => n.html + ' ' + n.failureSummary).join('\n')).join('\n'))`, chromedp.EvalAwaitPromise))
+	if found != "" {
+		b.Errorf("%s:\n%s", name, found)
 	}
 }
 

@@ -61,14 +61,20 @@ func isLong(text string) bool {
 // isClosed reports whether a message was answered or marked as done, and its sender does not wait (WEB-3.7).
 func isClosed(l app.Letter) bool { return l.Done && !l.Blocks }
 
-// Done returns the button that marks messages to the person as done. It says whether the user sees that a sender waits.
-func (p page) Done(label string, letters ...app.Letter) button {
-	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person).staying()
+// Done returns the button that closes a message to the person. If its sender waits, that declines it (WEB-3.7).
+func (p page) Done(l app.Letter) button {
+	label := "Done"
+	if l.Blocks {
+		label = "Decline…"
+	}
+	return p.markDone(label, l).dismissing()
+}
+
+// markDone returns a button that marks messages to the person as done.
+func (p page) markDone(label string, letters ...app.Letter) button {
+	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person)
 	for _, l := range letters {
-		b.Fields = append(b.Fields, "item", toString(l.ID))
-		if l.Blocks {
-			b.Fields = append(b.Fields, "declines", "yes")
-		}
+		b = b.With("item", toString(l.ID))
 	}
 	return b
 }

@@ -33,7 +33,7 @@ func (p page) Undo() *button {
 	if reverse.action == "" {
 		return nil
 	}
-	undo := p.Button(reverse.action, "Undo").staying()
+	undo := p.Button(reverse.action, "Undo")
 	for _, target := range reverse.targets {
 		undo = undo.With(reverse.field, target)
 	}

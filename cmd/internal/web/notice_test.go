@@ -96,10 +96,11 @@ func TestMessageThatIsClosedKeepsItsDraftAndAsks(t *testing.T) {
 	b.See("#letter-1", "This message is closed.")
 	b.Until("!document.getElementById('letter-1').innerText.includes('has waited')")
 	b.SendField()
-	b.SeeNotice("Nothing was sent, because #1 from fixer has been closed meanwhile. It has an answer from ann: “No”")
+	b.seeDialog("Nothing was sent, because #1 from fixer has been closed meanwhile.")
+	b.seeDialog("It has an answer from ann: “No”")
 	b.drafts("1=Yes")
 	r.wantMail("fixer", "1:No")
-	b.ClickOn("Send it anyway")
+	b.ClickOn("Answer #1 anyway")
 	b.SeeNotice("Your answer to #1 was sent to fixer.")
 	b.drafts("")
 	r.wantMail("fixer", "1:No,1:Yes")
@@ -113,7 +114,7 @@ func TestMessageThatIsClosedKeepsItsDraftAndAsks(t *testing.T) {
 		r.markDone(note)
 		b.See(".write", "is closed")
 		b.SendField()
-		b.SeeNotice("Nothing was sent")
+		b.seeDialog("Nothing was sent")
 	}
 	b.drafts(fmt.Sprint(note, "=xx"))
 }

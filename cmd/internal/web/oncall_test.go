@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -55,8 +56,8 @@ func TestQueueListsItsNextScheduledMessages(t *testing.T) {
 		r.must(err)
 	}
 	page := r.get("/queue?name=later")
-	inOrder(t, page, "<h2>Scheduled</h2>", fmt.Sprintf("step %d.", fewRows), "step 1.", ">12:59<", fmt.Sprintf("lists all %d messages", fewRows+1))
-	lacks(t, page, "step 0.")
+	inOrder(t, page, "<h2>Scheduled</h2>", fmt.Sprintf("step %d.", fewRows), "step 1.", "number 2,", ">12:59<", fmt.Sprintf("lists all %d messages", fewRows+1), "tundish unschedule")
+	lacks(t, page, "step 0.", "items scheduled")
 }
 
 // importPeriodicJobs gives the queue reports a job whose program is running, and one whose run is overdue.
@@ -128,6 +129,19 @@ func TestPagesShowAFailingCallback(t *testing.T) {
 	page = r.get(own)
 	inOrder(t, page, "Its receiver accepted it", "OnDelivered has failed", "the table receipts is missing")
 	lacks(t, page, "/do/")
+}
+
+// Rules: WEB-1.10, WEB-5.1
+func TestOpenPageLearnsOfAFailingCallback(t *testing.T) {
+	short.Skip(t)
+	r, store := newSQLiteRig(t)
+	b := r.open()
+	b.visit("/outbox")
+	r.serveOnePrompt(store, nil)
+
+	b.See("#troubles", "the table receipts is missing")
+	b.ClickOn("Open the oldest prompt")
+	b.See("#about", "OnDelivered has failed")
 }
 
 // Rules: WEB-1.10, WEB-3.10

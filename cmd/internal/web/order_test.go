@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Rules: KEY-2.2
+// Rules: KEY-2.2, KEY-2.4
 func TestPageSaysWhichJobHoldsAKey(t *testing.T) {
 	r := newRig(t)
 	rules := inbox.DefaultRules("jobs")
@@ -22,4 +22,5 @@ func TestPageSaysWhichJobHoldsAKey(t *testing.T) {
 	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "Dead letter", "it holds up the later jobs with its key")
 	inOrder(t, r.get("/item?id=2"), "It waits behind job 1")
+	inOrder(t, r.click(r.get("/"), "Cancel"), "cancelling job 1 releases any later jobs with the same key")
 }

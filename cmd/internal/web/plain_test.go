@@ -15,7 +15,7 @@ import (
 )
 
 // Every action works in a browser that runs no script, and going back repeats none.
-// Rules: WEB-3.1, WEB-3.2, WEB-3.3
+// Rules: WEB-3.1, WEB-3.2, WEB-3.3, WEB-3.7, WEB-3.13
 func TestEveryActionWorksWithoutScript(t *testing.T) {
 	short.Skip(t)
 	r := newRig(t)
@@ -73,5 +73,18 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 	r.must(err)
 	if status.Entries[outbox.StatusPending] != 1 {
 		t.Errorf("%+v", status)
+	}
+
+	asked := r.question("docs", "ann", "May I publish?")
+	visit("/")
+	press("ack", "This cannot be undone.")
+	run(b, chromedp.Reload())
+	click("a.back")
+	see("has waited")
+	r.wantMail("docs", "")
+	press("ack", "This cannot be undone.")
+	press("ack", "goes on with no answer")
+	if got := r.answerTo(asked); got != declinedAnswer {
+		t.Errorf("the agent has got %q", got)
 	}
 }

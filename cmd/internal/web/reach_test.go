@@ -75,30 +75,23 @@ func TestLinksLeadToTheHistory(t *testing.T) {
 	inOrder(t, r.get("/agent?name=fixer"), `<a href="/history">History</a></nav>`, `<a href="/history?name=fixer">History</a>`)
 }
 
-// Rules: WEB-3.13
-func TestBackAndReloadGiveAPage(t *testing.T) {
+// Rules: WEB-3.10, WEB-3.13
+func TestActionLeavesNoQuestionOrErrorForBackAndReload(t *testing.T) {
 	short.Skip(t)
 	r := newRig(t)
-	r.jobs(2)
-	b := r.open()
-	b.visit("/queue?name=todo")
-	b.ClickOn("Cancel")
-	b.See("main", "Job 2 of todo")
-	run(b, chromedp.Reload())
+	r.jobs(60)
+	b := r.openSteered("/queue?name=todo")
+	b.Script("window.entries = history.length; document.querySelector('#item-20 button').scrollIntoView({block: 'center'})")
+	b.await(func() { b.Script("document.querySelector('#item-20 button').click()") })
 	b.ClickOn("Cancel the job")
 	b.SeeNotice("was cancelled")
-	b.Script("window.isOld = true; history.back()")
-	b.Until("!window.isOld && location.pathname === '/queue' && document.getElementById('item-1') && !document.getElementById('item-2')")
+	b.wantNow("!document.getElementById('item-20') && scrollY > 0")
 
-	r.pull("night", "worker")
-	b.visit("/item?id=1")
-	b.ClickOn("live")
-	r.fail(1, "")
-	b.ClickOn("Give back")
-	b.See("main", "no longer runs job 1")
-	b.Until("document.readyState === 'complete'")
-	run(b, chromedp.Reload())
-	b.See("main", "Needs you")
+	b.await(func() { b.Script("document.querySelector('#item-21 button').click()") })
+	r.click(r.press("cancel", "item", "21"), "Cancel the job")
+	b.ClickOn("Cancel the job")
+	b.SeeNotice("there is no item 21")
+	b.wantNow("history.length === entries && location.pathname === '/queue'")
 }
 
 // Rules: WEB-6.5
@@ -110,10 +103,20 @@ func TestSearchFindsIDsAndSaysWhatItCovers(t *testing.T) {
 	inOrder(t, r.get("/queue?name=todo&find=passed"), "No item has this text.", "It does not cover the results and errors of jobs")
 }
 
+// middleOf returns the coordinates of the middle of an element.
+func (b *browser) middleOf(selector string) []float64 {
+	b.Helper()
+	return run(b, chromedp.Evaluate[[]float64](fmt.Sprintf("(r => [r.x + r.width/2, r.y + r.height/2])(document.querySelector(%q).getBoundingClientRect())", selector)))
+}
+
 // tap touches the middle of an element.
 func (b *browser) tap(selector string) {
 	b.Helper()
-	at := run(b, chromedp.Evaluate[[]float64](fmt.Sprintf("(r => [r.x + r.width/2, r.y + r.height/2])(document.querySelector(%q).getBoundingClientRect())", selector)))
+	b.tapAt(b.middleOf(selector))
+}
+
+func (b *browser) tapAt(at []float64) {
+	b.Helper()
 	run(b, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		_, err := cdp.Call(ctx, t, input.DispatchTouchEvent, input.DispatchTouchEventParams{Type: "touchStart", TouchPoints: []*input.TouchPoint{{X: at[0], Y: at[1]}}})
 		if err != nil {

@@ -159,7 +159,7 @@ type button struct {
 	page
 	Action, Label string
 	Fields        []string // alternating names and values
-	Stays         bool     // a script submits it without leaving the page
+	Dismisses     bool     // it takes its row off the list, so the key d presses it
 }
 
 // Button returns a button for an action. fields alternates names and values.
@@ -195,9 +195,9 @@ func (b button) With(name, value string) button {
 // shows (WEB-3.9).
 func (b button) Seeing(version confirm.Version) button { return b.With("version", string(version)) }
 
-// staying returns a copy of the button that does not leave the page.
-func (b button) staying() button {
-	b.Stays = true
+// dismissing returns a copy of the button that the key d presses.
+func (b button) dismissing() button {
+	b.Dismisses = true
 	return b
 }
 

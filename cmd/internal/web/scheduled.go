@@ -11,6 +11,7 @@ import (
 // scheduledRow is a scheduled message or a periodic job, on the page of its queue (WEB-1.9).
 type scheduledRow struct {
 	ID         string
+	Number     int64 // of a scheduled message
 	About      string
 	At         int64 // when it is due, in Unix seconds; 0 if no run is expected
 	IsPeriodic bool
@@ -41,7 +42,7 @@ func (s *server) readScheduled(ctx context.Context, queue string) (rows []schedu
 		return nil, err
 	}
 	for _, message := range messages {
-		rows = append(rows, scheduledRow{ID: rowID("scheduled", message.Number), About: service.ItemSummary(message.Released(0)), At: message.At})
+		rows = append(rows, scheduledRow{ID: rowID("scheduled", message.Number), Number: message.Number, About: service.ItemSummary(message.Released(0)), At: message.At})
 	}
 
 	slices.SortStableFunc(rows, func(a, b scheduledRow) int { return cmp.Compare(a.At, b.At) })

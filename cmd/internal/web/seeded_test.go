@@ -115,6 +115,8 @@ func (m *mix) check(how string, meant thing, do func()) (isDone bool) {
 		}
 		m.checked++
 	}
+	m.Script("document.querySelector(':modal')?.close()") // the user confirms nothing
+	m.settle()
 	return run(m.browser, chromedp.Evaluate[bool]("/^(Done with|Set aside|Your (answer|message))/.test(document.querySelector('.notice')?.innerText)"))
 }
 
@@ -276,19 +278,20 @@ func (s steeredScreen) openPage(path string) {
 	s.holdUpdates()
 }
 
-const formButtons = `[...document.querySelectorAll('main form[method=post] button')]`
+const formButtons = `[...(document.querySelector(':modal') ?? document).querySelectorAll('form[action^="/do/"] button')]`
 
 func (s steeredScreen) labels() []string {
 	return run(s.browser, chromedp.Evaluate[[]string](formButtons+".filter(button => button.checkVisibility()).map(button => button.textContent)"))
 }
 
 func (s steeredScreen) clickButton(label string) {
-	s.Script(fmt.Sprintf("window.isLeft = true; %s.find(button => button.checkVisibility() && button.textContent === %q).click()", formButtons, label))
-	s.Until("!window.isLeft && document.readyState === 'complete'")
+	s.Script(`posts.length = 0; window.isBefore = true; window.isLeaving = false; navigation.onnavigate = () => { isLeaving = true }`)
+	s.Script(fmt.Sprintf("%s.find(button => button.checkVisibility() && button.textContent === %q).click()", formButtons, label))
+	s.Until("window.isBefore ? posts.length && !isLeaving : document.readyState === 'complete'")
 }
 
 func (s steeredScreen) isQuestion() bool {
-	return run(s.browser, chromedp.Evaluate[bool]("document.getElementById('question') !== null"))
+	return run(s.browser, chromedp.Evaluate[bool]("document.querySelector(':modal') !== null"))
 }
 
 // Rules: WEB-3.9

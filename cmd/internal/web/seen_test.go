@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
-	"github.com/chromedp/chromedp/kb"
 
 	"github.com/tundish-go/tundish/internal/test/short"
 )
@@ -67,8 +66,8 @@ func TestLinkOfARowLeadsToItsOwnMessage(t *testing.T) {
 	b.SelectRow("The docs are built.")
 	b.openSelected()
 	b.answer("ok")
-	b.wantNotice("fixer waits for your answer to #3: “May I force-push main?”")
-	b.await(func() { b.ClickOn("Send it anyway") })
+	b.seeDialog("fixer waits for your answer to #3: “May I force-push main?”")
+	b.await(func() { b.ClickOn("Answer #2 anyway") })
 	r.wantMail("fixer", "1:yes,2:ok")
 }
 
@@ -136,53 +135,6 @@ func TestKeysGoOnFromThePlaceOfARowThatHasGone(t *testing.T) {
 	}
 }
 
-// Rules: WEB-3.7
-func TestKeyAsksBeforeItDeclinesAQuestion(t *testing.T) {
-	short.Skip(t)
-	r := newRig(t)
-	r.question("fixer", "ann", "May I deploy?")
-	b := r.openSteered("/")
-
-	b.SelectRow("May I deploy?")
-	for range 2 {
-		b.await(func() { b.Shortcut("d") })
-		b.Shortcut("u")
-		b.wantNotice("fixer waits for your answer to #1")
-	}
-	r.wantMail("fixer", "")
-
-	b.await(func() { run(b, chromedp.KeyEvent(kb.Tab+kb.Enter)) })
-	r.wantMail("fixer", "1:"+declinedAnswer)
-}
-
-// Nothing holds a row in place for a finger, so a tap may hit a question that has just arrived, or has just moved up.
-//
-// Rules: WEB-3.7
-func TestTapAsksBeforeItDeclinesAQuestionThatHasJustMoved(t *testing.T) {
-	short.Skip(t)
-	r := newRig(t)
-	r.send("docs", "ann", "The guide is merged")
-	b := r.openSteered("/")
-	run(b, chromedp.EmulateViewport(380, 900, chromedp.EmulateMobile, chromedp.EmulateTouch))
-	r.question("fixer", "ann", "May I deploy?")
-	r.question("release", "ann", "May I tag it?")
-	b.showChanges()
-
-	b.await(func() { b.tap("#letter-2 .do button") })
-	r.wantMail("fixer", "")
-	b.wantNotice("fixer waits for your answer to #2")
-
-	b.Script("document.querySelector('.notice .close').click()")
-	b.passTime(2 * time.Second)
-	b.showChanges() // an update that moves nothing is no reason to ask
-	b.await(func() { b.Script("document.querySelector('#letter-2 .do button').click()") })
-	r.wantMail("fixer", "2:"+declinedAnswer)
-
-	b.await(func() { b.Script("document.querySelector('#letter-3 .do button').click()") })
-	r.wantMail("release", "")
-	b.wantNotice("release waits for your answer to #3")
-}
-
 // Rules: WEB-3.2
 func TestHeldEnterPressesAButtonOnce(t *testing.T) {
 	short.Skip(t)
@@ -198,7 +150,7 @@ func TestHeldEnterPressesAButtonOnce(t *testing.T) {
 }
 
 // Rules: WEB-3.7
-func TestDoneAsksIfTheSenderWasNotShownAsWaiting(t *testing.T) {
+func TestAckOfABlockingQuestionAsksFirst(t *testing.T) {
 	r := newRig(t)
 	r.question("fixer", "ann", "May I deploy?")
 	question := r.press("ack", "as", "ann", "subscription", "mail:ann", "item", "1")

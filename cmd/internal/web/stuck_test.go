@@ -51,13 +51,36 @@ func TestDoneLeavesNobodyWaitingInSilence(t *testing.T) {
 	r := newRig(t)
 	first := r.question("fixer", "ann", "May I merge?")
 	r.question("docs", "ann", "May I publish?")
-	inOrder(t, r.click(r.get("/"), "Done"), "Done with #1", "no answer")
+	inOrder(t, r.click(r.click(r.get("/"), "Decline…"), "Decline the question"), "Done with #1", "no answer")
 	if got := r.answerTo(first); got != declinedAnswer {
 		t.Errorf("the agent has got %q", got)
 	}
 	_, err := r.inbox.AckMany(t.Context(), app.AckMany{Items: []int64{2}, Subscriber: "ann", Subscription: "mail:ann"})
 	r.must(err)
 	inOrder(t, r.get("/"), "<title>(1) ", "has waited", "May I publish?", "/do/reply")
+}
+
+// Rules: WEB-5.1
+func TestEndOfAWaitIsAnnouncedAtTheNextProbe(t *testing.T) {
+	short.Skip(t)
+	r := newRig(t)
+	endWait := r.page.Sessions.LockQuestion(r.question("fixer", "ann", "May I merge?").ID)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+
+	quietProbes := 0
+	r.page.monitorChanges(ctx, func() {
+		if quietProbes++; quietProbes == 1 {
+			endWait(false)
+		}
+	}, func() {
+		if quietProbes > 0 {
+			stop()
+		}
+	})
+	if quietProbes > 1 {
+		t.Errorf("%d probes have missed it", quietProbes-1)
+	}
 }
 
 // Rules: WEB-2.3

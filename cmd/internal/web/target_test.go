@@ -177,7 +177,7 @@ func TestActionOnABusyPromptIsRepeatedWithOneClick(t *testing.T) {
 			for _, label := range append(c.clicks, c.again) {
 				page = r.click(page, label)
 			}
-			inOrder(t, page, "Nothing was done, because the prompt was being sent or checked", "run the tests", c.again, "No, go back")
+			inOrder(t, page, "Nothing was done, because the prompt was being sent or checked", "run the tests", "No, go back", c.again)
 			inOrder(t, r.get("/outbox"), "In error: you decide <small>1")
 
 			r.must(r.store.UpdateLane(r.Context(), lane, storage.LaneWriter.DropLease))

@@ -176,7 +176,7 @@ func TestAnswerIsTypedWhileTheServerIsSlow(t *testing.T) {
 	b.Script("release()")
 	b.typeAtOnce(" it")
 	b.SendField()
-	b.ClickOn("Send it anyway") // the agent still waits for another answer
+	b.ClickOn("Answer #3 anyway") // the agent still waits for another answer
 	b.SeeNotice("Your answer to #3")
 	r.wantMail("fixer", "3:just do it")
 	for row, draft := range map[string]string{"Add a test?": "1=always, and thanks", "May I delete the bucket?": "2=No"} {

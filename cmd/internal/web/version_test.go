@@ -1,7 +1,10 @@
 package web
 
 import (
+	"context"
+	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
@@ -110,7 +113,64 @@ func TestJobThatKeepsFailingCanBeCancelled(t *testing.T) {
 	r.runAndFail(1, "second")
 	r.pull("night", "worker")
 	r.clock.at.Add(24 * 60 * 60) // its lease ends
-	inOrder(t, r.click(question, "Cancel the job"), "was cancelled")
+	inOrder(t, r.click(question, "Cancel the job"), "was cancelled", "job 1 had used 3 attempts in night")
+}
+
+// Rules: JOB-7.1, WEB-3.10
+func TestResultOfACancelNamesTheAttemptThatTheUserHasMissed(t *testing.T) {
+	r := newRig(t)
+	r.jobWithAttempts(5)
+	r.runAndFail(1, "first")
+	question := r.click(r.get("/queue?name=todo"), "Cancel")
+
+	r.runAndFail(1, "half were charged")
+	result := r.click(question, "Cancel the job")
+	inOrder(t, result, "was cancelled", "job 1 had used 2 attempts in night, and its last error was “half were charged”")
+	lacks(t, result, "data-passing")
+}
+
+// Rules: WEB-3.9, ASK-2.2
+func TestCancelSaysThatAnInterruptedJobHadBegun(t *testing.T) {
+	r := newRig(t)
+	r.jobs(1)
+	question := r.click(r.get("/queue?name=todo"), "Cancel")
+
+	ctx, shutDown := context.WithCancel(t.Context())
+	defer shutDown()
+	worker := app.Consumer{Subscription: "night", Queue: "todo", Drain: 10 * time.Millisecond, Log: slog.New(slog.DiscardHandler)}
+	r.must(r.inbox.Consume(ctx, worker, func(ctx context.Context, _ app.Delivery) error {
+		shutDown()
+		<-ctx.Done()
+		return ctx.Err()
+	}))
+	question = r.click(question, "Cancel the job")
+	inOrder(t, question, "Nothing was done", "A worker had already begun it")
+	inOrder(t, r.click(question, "Cancel the job"), "was cancelled", "job 1 had already begun in night")
+}
+
+// Rules: WEB-3.1
+func TestExpiredDeadLetterCannotBeDeliveredAgain(t *testing.T) {
+	r := newRig(t)
+	r.jobs(0)
+	_, err := r.inbox.Publish(t.Context(), app.Message{Queue: "todo", Payload: []byte("1"), Expires: inbox.When{At: noon + 60}})
+	r.must(err)
+	r.runAndFail(1, "first")
+	inOrder(t, r.get("/item?id=1"), "Deliver again")
+
+	r.clock.at.Add(61)
+	for _, path := range []string{"/item?id=1", "/queue?name=todo", "/"} {
+		lacks(t, r.get(path), "Deliver again", "Give back")
+	}
+}
+
+// Rules: WEB-1.8
+func TestLostLeaseIsNotCalledGivenBack(t *testing.T) {
+	r := newRig(t)
+	r.jobWithAttempts(2)
+	r.pull("night", "worker")
+	r.clock.at.Add(24 * 60 * 60)
+	inOrder(t, r.get("/item?id=1"), "attempt 1 lost its lease")
+	lacks(t, r.get("/item?id=1"), "given back")
 }
 
 // A job that retries without a delay is nearly always running, and never in the same attempt for long.

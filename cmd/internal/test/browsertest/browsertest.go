@@ -134,6 +134,25 @@ func (tab *Tab) Shortcut(key string) {
 	tab.press(input.DispatchKeyEventParams{Type: kb.KeyDown, Key: key, Text: key})
 }
 
+// Press presses and releases keys as a keyboard does. Each is a character, or Tab, Enter or Escape.
+func (tab *Tab) Press(keys ...string) {
+	tab.t.Helper()
+	for _, key := range keys {
+		event := input.DispatchKeyEventParams{Type: kb.KeyDown, Key: key, Text: key}
+		switch key {
+		case "Tab":
+			event.Text, event.WindowsVirtualKeyCode = "", 9
+		case "Enter":
+			event.Text, event.WindowsVirtualKeyCode = "\r", 13
+		case "Escape":
+			event.Text, event.WindowsVirtualKeyCode = "", 27
+		}
+		tab.press(event)
+		event.Type, event.Text = kb.KeyUp, "" // a space presses a button only when it is released
+		tab.press(event)
+	}
+}
+
 // SendField presses Ctrl+Enter.
 func (tab *Tab) SendField() {
 	tab.t.Helper()
@@ -179,10 +198,10 @@ func (tab *Tab) SelectRow(text string) {
 	tab.t.Fatalf("j does not reach a row with %q", text)
 }
 
-// ClickOn clicks the first button or link with a label, once there is one.
+// ClickOn clicks the first button or link with a label, once there is one. While a dialog is open, it looks only there.
 func (tab *Tab) ClickOn(label string) {
 	tab.t.Helper()
-	find := fmt.Sprintf("[...document.querySelectorAll('button, a')].find(one => one.checkVisibility() && one.innerText === %q)", label)
+	find := fmt.Sprintf("[...(document.querySelector(':modal') ?? document).querySelectorAll('button, a')].find(one => one.checkVisibility() && one.innerText === %q)", label)
 	tab.Until("document.readyState === 'complete' && " + find)
 	tab.Script(find + ".click()")
 }

@@ -12,7 +12,7 @@ const target = () => messageOf(conversationField().dataset.draft)
 let isPointed = false
 const isFree = () => !isPointed && !conversationField().value
 
-// Each open message comes with its form. Nothing is loaded here, so the next letter that is typed reaches the new field.
+// Each question and each open message comes with its form. Nothing is loaded, so the next letter reaches the new field.
 const formFor = message => document.getElementById(`field-${message}`)?.content
 
 // turnTo reports whether the field now answers a message.
@@ -35,7 +35,7 @@ export function pointField(message) {
   return true
 }
 
-// latestDraft returns the id of the open message with the latest draft, or '0' for a new message.
+// latestDraft returns the id of the question or open message with the latest draft, or '0' for a new message.
 function latestDraft() {
   const hasForm = key => formFor(messageOf(key))?.querySelector('textarea').dataset.draft === key
   return messageOf(draftKeys().find(hasForm) ?? `${agent} 0`)
@@ -69,21 +69,18 @@ function isOnScreen(message) {
 export const readingTime = 2000
 let awaited, timer
 
-// followQuestion turns a free field to the only waiting question, once the person has had time to see both. It turns
-// the field back as soon as that question is no longer the only one.
+// followQuestion turns a free field to the only waiting question, or else to a new message, once the person has had time
+// to see the change. Until then, what they type is meant for the field's old target.
 export function followQuestion() {
   if (!conversationField()) return
-  const only = talk.dataset.question
-  if (isFree() && target() !== only) turnTo('0')
-
-  const question = isFree() && target() !== only && isOnScreen(only) ? only : undefined
-  if (question === awaited) return
-  awaited = question
+  const only = talk.dataset.question, wanted = target() === only || isOnScreen(only) ? only : '0'
+  const next = isFree() && wanted !== target() ? wanted : undefined
+  if (next === awaited) return
+  awaited = next
   clearTimeout(timer)
-  if (!question) return
-  timer = setTimeout(() => {
+  if (next) timer = setTimeout(() => {
     awaited = undefined
-    if (isFree()) turnTo(question)
+    if (isFree()) turnTo(next)
   }, readingTime)
 }
 

@@ -10,13 +10,13 @@ const keys = {
   a() {
     const row = selected()
     const isOfConversation = agent && (row?.closest('#thread') || row?.dataset.agent === agent)
-    if (isOfConversation) return pointField(row.querySelector('[data-re]')?.dataset.re ?? '0')
+    if (isOfConversation) return pointField(row.id.replace('letter-', '')) || pointField('0')
     const field = row ? fieldOf(row) : document.querySelector('#talk > .write textarea, #payload > .write textarea')
     field?.closest('details')?.setAttribute('open', '')
     field?.focus()
     holdField(field)
   },
-  d: () => selected()?.querySelector('[data-stays]:is([action="/do/ack"], [action="/do/aside"])')?.requestSubmit(),
+  d: () => selected()?.querySelector('[data-dismisses]')?.requestSubmit(),
   u: () => document.querySelector('.notice form')?.requestSubmit(),
 }
 
@@ -75,22 +75,16 @@ function leave(field) {
   row ? select(row) : field.blur()
 }
 
-// While a notice asks something, Tab leads to its buttons.
-function tabToChoices(event) {
-  const choice = document.querySelector('[data-choice]')
-  if (!choice || event.shiftKey || !event.target.closest('[data-row], .write')) return
-  event.preventDefault()
-  choice.focus()
-}
-
 document.addEventListener('keydown', event => {
-  const typing = event.target.matches('input, textarea')
   if (event.key === 'Escape' || event.key === 'Tab') expectShortcuts()
+  if (event.key === 'Escape') document.querySelector(':modal')?.close() // at once, so that this key also leaves the field behind it
+  if (document.querySelector(':modal')) return
+
+  const focus = document.activeElement, typing = focus.matches('input, textarea')
   if (textTimer && !typing && isText(event)) return dropText(event)
-  if (typing && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.requestSubmit()
+  if (typing && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) focus.form.requestSubmit()
   if (!typing && event.key === 'Enter' && event.repeat) event.preventDefault() // a held key acts once
-  if (event.key === 'Tab') tabToChoices(event)
-  if (typing && event.key === 'Escape' && !event.isComposing) leave(event.target)
+  if (typing && event.key === 'Escape' && !event.isComposing) leave(focus)
   if (typing || event.ctrlKey || event.metaKey || event.altKey || !keys[event.key]) return
   event.preventDefault()
   if (!event.repeat || event.key !== 'd') keys[event.key]()

@@ -3,7 +3,7 @@
 import { fields, isInUse } from './drafts.js'
 
 // After a tap, a browser still reports that place as hovered, although nothing points at it.
-let isTouch = false
+export let isTouch = false
 for (const type of ['pointerdown', 'pointermove']) addEventListener(type, ({ pointerType }) => { isTouch = pointerType === 'touch' })
 const hovered = selector => isTouch ? undefined : [...document.querySelectorAll(`main :is(${selector}):hover`)].pop()
 

@@ -4,7 +4,7 @@ import { conversationField, followQuestion, pointField, releaseField, startField
 import { expectText } from './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
-import { keepPlace, markMoves, planMove } from './rows.js'
+import { guardTaps, keepPlace, planMove } from './rows.js'
 
 const live = document.getElementById('live'), notices = document.getElementById('notices')
 let paused = false, outdated = false, due = false, silent = false, last = Promise.resolve()
@@ -19,7 +19,7 @@ addEventListener('pageshow', () => { latest = {} }) // after Back, its forms nee
 async function load(address, options) {
   const known = latest, headers = known.tag && !options ? { 'If-None-Match': known.tag } : {}
   const answer = await fetch(address, { signal: AbortSignal.timeout(60_000), headers, ...options })
-    .catch(() => { throw new Error('tundish web does not answer. Start it, and try again.') })
+    .catch(() => { throw new Error('tundish web did not answer. Check that it is running, and try again.') })
   const text = await answer.text(), isUnchanged = answer.status === 304
   latest = isUnchanged ? known : { text, tag: answer.headers.get('ETag') }
   const page = new DOMParser().parseFromString(latest.text, 'text/html')
@@ -36,7 +36,7 @@ function say(text) {
 
 function show(page) {
   outdated = page.body.dataset.version !== document.body.dataset.version
-  if (!outdated) markMoves(() => keepPlace(() => update(page)))
+  if (!outdated) guardTaps(() => keepPlace(() => update(page)))
   document.getElementById('main').classList.remove('deleted')
   complete()
   say('live')
@@ -95,14 +95,19 @@ function refresh() {
   })
 }
 
-// submit sends the values of a form without leaving the page. A draft is dropped only once it is stored.
-function submit(form, body, moveOn = planMove(form)) {
-  const field = form.querySelector('textarea'), action = form.action, sentBefore = sentFrom(field).length
+const valuesOf = form => new URLSearchParams(new FormData(form))
+const warnIfSlow = () => setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
+
+// submit sends a form without leaving the page. A draft is dropped only once it is stored.
+function submit(form) {
+  const body = valuesOf(form), field = form.querySelector('textarea'), action = form.action
+  const moveOn = planMove(form), sentBefore = sentFrom(field).length
   const setToken = () => body.set('once', (field && tokenOf(field)) ?? crypto.randomUUID()) // a button may be used again after an undo
   let text = field?.value
   setToken()
 
-  const slow = setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
+  let slow = warnIfSlow()
+  const post = body => load(action, { method: 'POST', body }).finally(() => clearTimeout(slow))
   inTurn(async () => {
     const sentMeanwhile = sentFrom(field).slice(sentBefore)
     if (sentMeanwhile && text.startsWith(sentMeanwhile)) { // only the rest is new, and it is no surprise that the message is closed
@@ -113,9 +118,15 @@ function submit(form, body, moveOn = planMove(form)) {
       setToken()
     }
 
-    body.set('back', address(field))
-    const page = await load(action, { method: 'POST', body }).finally(() => clearTimeout(slow))
-    if (page.getElementById('question')) return ask(page.getElementById('question'), form, moveOn)
+    if (body.get('back').split('?')[0] === location.pathname) body.set('back', address(field))
+    let page = await post(body)
+    while (page.getElementById('question')) {
+      const confirmed = await ask(page.getElementById('question'))
+      if (!confirmed) return refresh()
+      slow = warnIfSlow()
+      page = await post(valuesOf(confirmed))
+    }
+
     if (field) dropSent(field, text)
     if (page.source.pathname !== location.pathname) return location.assign(page.source)
     const wasWriting = field && form.matches(':focus-within:not(:has(button:focus-visible))') // Tab ends a text
@@ -132,38 +143,23 @@ function submit(form, body, moveOn = planMove(form)) {
   }, complain)
 }
 
-const valuesOf = form => new URLSearchParams(new FormData(form))
-
-// ask shows the question about a form as a notice, so that the form's draft stays in view.
-function ask(question, form, moveOn) {
-  const [first, ...others] = question.querySelectorAll('p'), field = form.querySelector('textarea'), text = field?.value
-  complain({ message: first.textContent })
-  const box = notices.querySelector('b').parentElement
-  for (const paragraph of others) box.append(' ', paragraph)
-
-  for (const choice of question.querySelectorAll('form')) {
-    const button = choice.querySelector('button'), chosen = valuesOf(choice), body = field ? valuesOf(form) : chosen
-    if (field) for (const name of ['seen', 'instead']) for (const value of chosen.getAll(name)) body.append(name, value)
-    button.dataset.choice = ''
-    button.onclick = ({ detail }) => {
-      if (detail > 1) return // the first click was meant for an earlier question
-      notices.replaceChildren()
-      if (field?.value !== text) return // another tab has changed or sent it
-      field?.focus()
-      submit(form, body, moveOn)
-    }
-    box.append(button)
-  }
-  refresh()
+// ask shows a question in a modal dialog, and resolves to the form that confirms it, if any. Other requests wait for it.
+function ask(question) {
+  const dialog = Object.assign(document.createElement('dialog'), { id: 'confirm', ariaLabel: 'Confirmation' })
+  document.body.appendChild(dialog).append(question)
+  notices.replaceChildren()
+  dialog.showModal()
+  return new Promise(resolve => {
+    for (const form of dialog.querySelectorAll('form')) Object.assign(form, { method: 'dialog', onsubmit: () => resolve(form) })
+    dialog.querySelector('form.back').onsubmit = expectText // a space in the middle of a sentence may have pressed it
+    dialog.onclose = () => { dialog.remove(); resolve() }
+  })
 }
 
 addEventListener('submit', event => {
-  if (!event.target.matches('.write, [data-stays]')) return
+  if (!event.target.matches('[method=post]')) return
   event.preventDefault()
-  const body = valuesOf(event.target)
-  const isAimed = event.submitter && !event.target.hasAttribute('data-moved') // a shortcut has no submitter
-  if (!isAimed) body.delete('declines') // so the server asks first
-  submit(event.target, body)
+  submit(event.target)
 })
 addEventListener('input', () => notices.querySelector('form') || notices.replaceChildren())
 
@@ -210,6 +206,4 @@ if (live) {
   document.addEventListener('visibilitychange', refresh)
   addEventListener('pointerout', ({ target, relatedTarget }) => postponed?.contains(target) && !postponed.contains(relatedTarget) && refresh())
   refresh()
-} else {
-  addEventListener('pageshow', ({ persisted }) => persisted && location.reload()) // Back must not show a question that is answered
 }

@@ -1,5 +1,6 @@
 // The selected row is the one with the focus. Rows are remembered by their ids, because a position may soon be another's.
 import { readingTime } from './field.js'
+import { isTouch } from './morph.js'
 
 const rowOf = element => element.closest('[data-row]:not(.gone)')
 export const selected = () => rowOf(document.activeElement)
@@ -53,25 +54,24 @@ export function planMove(form) {
   }
 }
 
-// settling has a timer for each form that is marked as moved.
-const settling = new WeakMap()
-const decliningForms = () => [...document.querySelectorAll('main [name=declines]')].map(({ form }) => form)
+const controls = 'main :is(a, button, summary, textarea)'
+const settling = new Map() // a timer for each control that has just appeared or moved
 
-// markMoves makes a change. If that adds or moves a button that declines a question, its form has the attribute data-moved
-// until the person has had time to see it there. An earlier click was probably aimed at something else.
-export function markMoves(change) {
-  const tops = new Map(decliningForms().map(form => [form, form.getBoundingClientRect().top]))
+// guardTaps makes a change. Nothing holds a row in place for a finger, so a control that the change adds or moves ignores
+// taps until the person has had time to see it there.
+export function guardTaps(change) {
+  const measure = () => new Map([...document.querySelectorAll(controls)].map(control => [control, control.getBoundingClientRect().top]))
+  const before = measure()
   change()
-  for (const form of decliningForms()) {
-    const { top, height } = form.getBoundingClientRect()
-    const hasStayed = tops.has(form) && Math.abs(top - tops.get(form)) <= height / 2
-    if (!hasStayed) {
-      clearTimeout(settling.get(form))
-      settling.set(form, setTimeout(() => {
-        settling.delete(form)
-        form.removeAttribute('data-moved')
-      }, readingTime))
-    }
-    form.toggleAttribute('data-moved', settling.has(form)) // an update removes the attribute
+  for (const [control, top] of measure()) {
+    if (Math.abs(top - before.get(control)) < 10) continue
+    clearTimeout(settling.get(control))
+    settling.set(control, setTimeout(() => settling.delete(control), readingTime))
   }
 }
+
+for (const type of ['mousedown', 'click']) addEventListener(type, event => { // mousedown moves the focus
+  if (!isTouch || !event.detail || !settling.has(event.target.closest(controls))) return
+  event.preventDefault()
+  event.stopImmediatePropagation()
+}, { capture: true })
