@@ -171,6 +171,8 @@ func (s *server) confirmDestination(ctx context.Context, f form, to destination,
 
 	if to.message.ID == 0 {
 		q.Yes = "Send it as a new message"
+	} else { // or the user could take a waiting question for the one that the button answers
+		q.Warnings = slices.Insert(q.Warnings, 0, fmt.Sprintf("You wrote this as an answer to #%d: “%s”", to.re, service.Gist(to.message.Text)))
 	}
 	for _, l := range waiting {
 		q.Warnings = append(q.Warnings, describeWait(l))

@@ -113,6 +113,32 @@ func TestTypingDeclinesNoQuestion(t *testing.T) {
 	b.wantNow("!document.querySelector('.notice form')") // nothing can undo that
 }
 
+// Rules: WEB-3.13
+func TestRepeatedActionOpensOneDialog(t *testing.T) {
+	b := twoQuestions(t)
+	b.SelectRow("May I reformat")
+	b.Script("{ const form = document.querySelector('#letter-1 [data-dismisses]'); form.requestSubmit(); form.requestSubmit() }") // both before a response
+	b.seeDialog("alpha waits for your answer")
+	b.passTime(time.Minute)
+	b.wantNow("!document.querySelector('.notice')")
+
+	b.Press("Escape")
+	b.SeeNotice("it was not confirmed")
+	b.wantNow("!document.querySelector(':modal')")
+	b.wantMail("alpha", "")
+}
+
+// Rules: WEB-3.13
+func TestDialogDoesNotSendAReplacedDraft(t *testing.T) {
+	b := twoQuestions(t)
+	b.answerTooLate()
+	b.seeDialog("You wrote this as an answer to #1: “May I reformat the README?”")
+	b.Script("document.querySelector('#letter-1 textarea').value = 'no, wait'") // as another tab would
+	b.ClickOn("Answer #1 anyway")
+	b.SeeNotice("the draft has changed")
+	b.wantMail("alpha", "1:from a terminal")
+}
+
 // Rules: WEB-3.7, WEB-3.13
 func TestClickAsksBeforeItDeclinesAQuestion(t *testing.T) {
 	b := twoQuestions(t)
@@ -167,10 +193,20 @@ func TestTapOnARowThatHasJustMovedDoesNothing(t *testing.T) {
 	b.settle()
 	b.wantNow("!posts.length")
 
-	b.passTime(2 * time.Second)
+	b.passTime(time.Second)
 	b.showChanges() // an update that moves nothing holds back no tap
 	b.tapAt(secondField)
 	b.Until("document.activeElement.matches('#letter-3 textarea')")
+}
+
+// Rules: WEB-7.3
+func TestLinkThatHasJustMovedStillOpensItsPage(t *testing.T) {
+	b := twoQuestions(t)
+	b.onPhone()
+	b.reply(1, "from a terminal")
+	b.showChanges()
+	b.tap("#letter-2 a.who")
+	b.Until("location.pathname === '/agent'")
 }
 
 // Rules: WEB-9.7

@@ -96,12 +96,15 @@ function refresh() {
 }
 
 const valuesOf = form => new URLSearchParams(new FormData(form))
-const warnIfSlow = () => setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
+const warnIfSlow = () => setTimeout(() => document.querySelector(':modal') || complain({ message: 'Not stored yet: tundish web is slow to answer.' }), 2000)
+
+// A form that was submitted before the last dialog opened gets none of its own, which would catch keys meant for the page.
+let dialogsOpened = 0
 
 // submit sends a form without leaving the page. A draft is dropped only once it is stored.
 function submit(form) {
   const body = valuesOf(form), field = form.querySelector('textarea'), action = form.action
-  const moveOn = planMove(form), sentBefore = sentFrom(field).length
+  const moveOn = planMove(form), sentBefore = sentFrom(field).length, dialogsBefore = dialogsOpened
   const setToken = () => body.set('once', (field && tokenOf(field)) ?? crypto.randomUUID()) // a button may be used again after an undo
   let text = field?.value
   setToken()
@@ -120,15 +123,17 @@ function submit(form) {
 
     if (body.get('back').split('?')[0] === location.pathname) body.set('back', address(field))
     let page = await post(body)
+    if (page.getElementById('question') && dialogsOpened > dialogsBefore) throw new Error('An action was skipped, because it was not confirmed.')
     while (page.getElementById('question')) {
       const confirmed = await ask(page.getElementById('question'))
       if (!confirmed) return refresh()
+      if (field && !field.value.includes(text)) throw new Error('Nothing was sent, because the draft has changed.')
       slow = warnIfSlow()
       page = await post(valuesOf(confirmed))
     }
 
     if (field) dropSent(field, text)
-    if (page.source.pathname !== location.pathname) return location.assign(page.source)
+    if (page.source.pathname !== location.pathname) return location.replace(page.source)
     const wasWriting = field && form.matches(':focus-within:not(:has(button:focus-visible))') // Tab ends a text
     form.classList.add('sent')
     moveOn(() => {
@@ -149,6 +154,7 @@ function ask(question) {
   document.body.appendChild(dialog).append(question)
   notices.replaceChildren()
   dialog.showModal()
+  dialogsOpened++
   return new Promise(resolve => {
     for (const form of dialog.querySelectorAll('form')) Object.assign(form, { method: 'dialog', onsubmit: () => resolve(form) })
     dialog.querySelector('form.back').onsubmit = expectText // a space in the middle of a sentence may have pressed it

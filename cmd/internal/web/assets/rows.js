@@ -1,5 +1,4 @@
 // The selected row is the one with the focus. Rows are remembered by their ids, because a position may soon be another's.
-import { readingTime } from './field.js'
 import { isTouch } from './morph.js'
 
 const rowOf = element => element.closest('[data-row]:not(.gone)')
@@ -54,11 +53,11 @@ export function planMove(form) {
   }
 }
 
-const controls = 'main :is(a, button, summary, textarea)'
+const controls = 'main :is([data-re], button, summary, textarea)' // other links only open a page
 const settling = new Map() // a timer for each control that has just appeared or moved
 
 // guardTaps makes a change. Nothing holds a row in place for a finger, so a control that the change adds or moves ignores
-// taps until the person has had time to see it there.
+// taps for a second.
 export function guardTaps(change) {
   const measure = () => new Map([...document.querySelectorAll(controls)].map(control => [control, control.getBoundingClientRect().top]))
   const before = measure()
@@ -66,7 +65,7 @@ export function guardTaps(change) {
   for (const [control, top] of measure()) {
     if (Math.abs(top - before.get(control)) < 10) continue
     clearTimeout(settling.get(control))
-    settling.set(control, setTimeout(() => settling.delete(control), readingTime))
+    settling.set(control, setTimeout(() => settling.delete(control), 1000))
   }
 }
 
