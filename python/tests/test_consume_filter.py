@@ -38,7 +38,7 @@ def test_another_filter_is_refused_until_subscribe_stores_it(path: pathlib.Path,
         assert first_job(box, ".payload < 0") == -3
 
         box.publish("q", 4)
-        with pytest.raises(tundish.Invalid, match="but this worker has no filter.* subscribe jobs --filter ''$"):
+        with pytest.raises(tundish.Invalid, match=r"but this worker has no filter.* subscribe jobs --filter ''$"):
             first_job(box, None)
         command("subscribe", "jobs", "--filter", "")
         assert first_job(box, None) == 4

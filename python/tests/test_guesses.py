@@ -45,7 +45,9 @@ def test_one_rule_changes_alone(path: pathlib.Path, command: Command, caplog: py
 
 
 # Rules: CMD-2.15, CMD-2.16
-def test_subscribe_keeps_a_workers_filter(path: pathlib.Path, command: Command, caplog: pytest.LogCaptureFixture) -> None:
+def test_subscribe_keeps_a_workers_filter(
+    path: pathlib.Path, command: Command, caplog: pytest.LogCaptureFixture
+) -> None:
     with tundish.open(path) as box:
         box.publish("notices", 1)
         box.consume("mailer", lambda job: box.close(), queue="notices", filter=".payload > 0")
