@@ -74,7 +74,7 @@ func idleCost(t *testing.T, store storage.Outbox, clock *steppedClock, route out
 		tick(server) // prepares the statements
 		before := server.Trips()
 		tick(server)
-		sum.roundTrips = int64(server.Trips() - before)
+		sum.roundTrips = server.Trips() - before
 	}
 	return sum
 }
