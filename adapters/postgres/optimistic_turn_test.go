@@ -160,7 +160,12 @@ func TestOptimisticTurnSkipsNoRule(t *testing.T) {
 			b, conn := newBusy(t, p.address, app.Options{}), connectTo(t, p)
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			err := b.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q"}, func(ctx context.Context, d app.Delivery) (err error) {
+			if _, err := app.InternalOf(b.Inbox).StartWorker(ctx, app.Consumer{Subscription: "s", Queue: "q"}); err != nil {
+				t.Fatal(err)
+			}
+
+			// A worker that named its queue would take no jobs under a new filter (LIB-2.15).
+			err := b.Consume(ctx, app.Consumer{Subscription: "s"}, func(ctx context.Context, d app.Delivery) (err error) {
 				switch d.ID {
 				case 1:
 					_, err = conn.Exec(ctx, c.change)
