@@ -408,7 +408,7 @@ func TestPurgeKeepsWhatArrivesWhileItNumbersABacklog(t *testing.T) {
 
 			meanwhile := sync.OnceFunc(func() {
 				must(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("4")})) // it numbers a batch too
-				must(c.Publish(t.Context(), app.Message{Queue: "q", Key: new("k"), Payload: []byte("3")}))
+				must(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("6")}))
 				leaveWaiting(t, c, "5", 1)
 				leaveWaiting(t, c, "3", 1)
 			})
@@ -418,7 +418,32 @@ func TestPurgeKeepsWhatArrivesWhileItNumbersABacklog(t *testing.T) {
 			if done := must(purger.Purge(t.Context(), app.Purge{Queue: "q", Before: before})); done != (app.Purged{Items: 1202}) {
 				t.Errorf("purged %+v", done)
 			}
-			p.hasPayloads(t, "item", "4 3 5 3")
+			p.hasPayloads(t, "item", "4 6 5 3")
+		})
+	}
+}
+
+func TestPurgeKeepsWhatArrivesWhileAnotherCallNumbersItsBacklog(t *testing.T) {
+	for name, before := range map[string]int64{"everything": 0, "before a future time": 1 << 32} {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			c := newEnqueuer(t, p.address)
+			leaveWaiting(t, c, "3", 1200)
+
+			meanwhile := sync.OnceFunc(func() {
+				must(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("4")})) // it numbers a batch too
+				must(c.Publish(t.Context(), app.Message{Queue: "q", Key: new("k"), Payload: []byte("3")})) // it numbers the rest
+				leaveWaiting(t, c, "5", 1)
+				leaveWaiting(t, c, "3", 1)
+			})
+			purger := newClientOf(t, openPatiently(t, p.address), func(s storage.Store) storage.Store {
+				return beforeUpdates{onlyWrapped{s.(*postgres.Store)}, meanwhile}
+			})
+			if done := must(purger.Purge(t.Context(), app.Purge{Queue: "q", Before: before})); done != (app.Purged{Items: 1202}) {
+				t.Errorf("purged %+v", done)
+			}
+			p.hasPayloads(t, "item", "4 3")
+			p.hasPayloads(t, "scheduled", "5 3")
 			if key := p.server.Query(t, "SELECT COALESCE(max(key), '') FROM "+p.schema+".item"); key != "k" {
 				t.Error("the item with a key was taken for one without")
 			}

@@ -245,7 +245,12 @@ func TestOptimisticTurnUsesNoResultsOfAnEarlierFilter(t *testing.T) {
 	defer cancel()
 	var seen []int64
 	consumer := app.Consumer{Subscription: "s", Queue: "q", Filter: `.payload != "new"`, Lease: 3 * time.Second}
-	err := c.Consume(ctx, consumer, func(ctx context.Context, d app.Delivery) (err error) {
+	if _, err := app.InternalOf(c.Inbox).StartWorker(ctx, consumer); err != nil {
+		t.Fatal(err)
+	}
+
+	// A worker that named its queue would take no jobs under the new filter (LIB-2.15).
+	err := c.Consume(ctx, app.Consumer{Subscription: "s"}, func(ctx context.Context, d app.Delivery) (err error) {
 		switch seen = append(seen, d.ID); d.ID {
 		case 3:
 			const version = "SELECT xmin::text FROM lease WHERE item = 3"
