@@ -431,7 +431,7 @@ func TestPurgeKeepsWhatArrivesWhileAnotherCallNumbersItsBacklog(t *testing.T) {
 			leaveWaiting(t, c, "3", 1200)
 
 			meanwhile := sync.OnceFunc(func() {
-				must(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("4")})) // it numbers a batch too
+				must(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("4")}))                // it numbers a batch too
 				must(c.Publish(t.Context(), app.Message{Queue: "q", Key: new("k"), Payload: []byte("3")})) // it numbers the rest
 				leaveWaiting(t, c, "5", 1)
 				leaveWaiting(t, c, "3", 1)
